@@ -6,8 +6,23 @@ export interface Basis {
   readonly tables: readonly TableBasis[];
   /** Set if the job has an input of `newFiles()`. */
   readonly load?: Load;
+  /** Set if all outputs have the run's key, so that it has nothing to do. */
+  readonly isRepeat?: true;
+  /** Set for an append: digests of the inputs as they were named and, if all are files, as they were listed. */
+  readonly origin?: Origin;
   /** For each sink or table that has one, the description by which tasks check and store its rows. */
   readonly sinks: readonly { readonly output: string; readonly description: string }[];
+}
+
+/** Tells whether two runs write the same rows. */
+export interface Origin {
+  readonly asked: string;
+  readonly found?: string;
+}
+
+/** Whether a run ends without tasks, because its outputs already have all its rows. */
+export function isIdle(basis: Basis | undefined): boolean {
+  return basis?.isRepeat === true || (basis?.load !== undefined && basis.load.from === basis.load.to);
 }
 
 /** The version of a table that the job merges into, or reads and writes; -1 if the table does not exist. */

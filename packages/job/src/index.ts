@@ -55,12 +55,14 @@ export { withWarningsOf } from "./aggregators/surplus-arguments.js";
 export { type Backoff, backoffMs } from "./backoff.js";
 export {
   type Basis,
+  isIdle,
   isMergeOutput,
   type Load,
   loadConflictText,
   loadOutcome,
   mergeOutputOf,
   needsAnotherRun,
+  type Origin,
   type TableBasis,
 } from "./basis.js";
 export {
@@ -299,13 +301,16 @@ export {
   type ValueEmitted,
 } from "./mappers.js";
 export {
+  folderOptionsOf,
   idleLoadWarnings,
   isUpdate,
+  keyTakenWarning,
   type OutputMode,
   type OutputOptions,
   type OutputTable,
   outputModes,
   outputOptionsOf,
+  runOfSinks,
 } from "./output-options.js";
 export {
   type Partitioner,

@@ -1,6 +1,7 @@
 import type { Basis } from "./basis.js";
 import type { WriterSpec } from "./formats/format.js";
 import type { SkippedInput } from "./formats/skipped-input.js";
+import type { SinkTransaction } from "./transactional-sink.js";
 import type { Warning } from "./warning-list.js";
 
 /** How a job changes an existing output: it adds its files, or replaces the partitions that it writes and keeps the others. */
@@ -23,6 +24,18 @@ export interface OutputOptions {
     /** The checks that demand some rows of the new files. */
     readonly checks?: readonly string[];
   };
+  /** Set if each output takes the rows of this name and key only once. */
+  readonly once?: {
+    readonly name: string;
+    readonly key: string;
+    /**
+     * Who can tell that a run is a repeat. `folder`: the output folder and the built-in sinks; the folder commits last, and so
+     * also stands for custom sinks. `sinks`: the built-in sinks, which are all outputs.
+     */
+    readonly knownBy: "folder" | "sinks" | "nobody";
+  };
+  /** With `replace-partitions`: the values of the partition that is replaced, by column. */
+  readonly partition?: Readonly<Record<string, string>>;
   /** Set once the inputs are listed, if the job depends on the state of its outputs. */
   readonly basis?: Basis;
   /** Set for one task or sink, if the stages before it have skipped input. It is never stored. */
@@ -36,14 +49,37 @@ export interface OutputTable {
 }
 
 /** Picks the output's options from a larger object. */
-export function outputOptionsOf({ force, mode, tables, loading, basis }: OutputOptions): OutputOptions {
+export function outputOptionsOf(options: OutputOptions): OutputOptions {
+  const { force, mode, tables, loading, once, partition, basis } = options;
   return {
     force,
     ...(mode && { mode }),
     ...(tables && { tables }),
     ...(loading && { loading }),
+    ...(once && { once }),
+    ...(partition && { partition }),
     ...(basis && { basis }),
   };
+}
+
+/** Returns the options for the output folder, which gets no key if it only stages the rows of sinks. */
+export function folderOptionsOf(options: OutputOptions): OutputOptions {
+  const { once, ...others } = outputOptionsOf(options);
+  return once?.knownBy === "folder" ? { ...others, once } : others;
+}
+
+/** Returns the fields of a `SinkTransaction` that say which run it belongs to. */
+export function runOfSinks(
+  jobName: string,
+  { once, partition }: { readonly [Name in "once" | "partition"]?: OutputOptions[Name] | undefined },
+): Pick<SinkTransaction, "jobName" | "once" | "partition"> {
+  return { jobName: once?.name ?? jobName, ...(once && { once: once.key }), ...(partition && { partition }) };
+}
+
+/** Returns the advice for an output that takes no rows, because it has got the run's key meanwhile or in an earlier try. */
+export function keyTakenWarning(place: string, key: string): Warning {
+  const text = `${place} already has the rows of the key ${JSON.stringify(key)}, so this run adds none there`;
+  return { code: "COMMIT_REPORT", text };
 }
 
 /** Whether the job's files go next to those of earlier jobs, and so need the job's id in their names. */

@@ -17,6 +17,10 @@ export interface SinkTransaction {
   readonly output: string;
   /** Parameters of the run. */
   readonly params: unknown;
+  /** The key of `--once`. Store it with `jobName` in the transaction of the rows, and take no rows if it is there. */
+  readonly once?: string;
+  /** The values of `--partition`, by column. Replace exactly those rows, and refuse others in `prepare`. */
+  readonly partition?: Readonly<Record<string, string>>;
   /** The process on this machine that the job cannot outlive, such as `fanfold run`. Absent on a cluster, and in `check`. */
   readonly ownerPid?: number;
 }
@@ -104,6 +108,8 @@ export interface SinkExtension {
   readonly upsert?: Readonly<Record<"newer" | "deleteIf", string | undefined>>;
   /** Set if the table keeps only the rows of the job. */
   readonly replacesAll?: boolean;
+  /** Set if the sink honours `once` and `partition`. Those of earlier releases ignore them. */
+  readonly knowsRuns?: true;
   /** Runs in place of `check`. @throws also if the job loads new files, and the sink could not take each exactly once */
   open(transaction: LoadingTransaction, loadsFiles: boolean): Promise<SinkState>;
   /** Runs in place of `commit`. Each call of `onProgress` starts the step's time limit again. */

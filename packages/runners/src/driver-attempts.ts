@@ -17,17 +17,17 @@ export function jobIdOf(attempt: DriverAttempt | undefined): string {
 
 /**
  * Returns the id of the earlier attempt that has published the job, if one has. A load never counts as published: its outputs
- * know which files they have, and more may have arrived.
+ * know which files they have, and more may have arrived. Nor does a run with a key, which its outputs know.
  *
  * @throws `OUTPUT_CONFLICT` if an attempt has appended to only some tables
  */
 export async function endEarlierAttempts(spec: JobSpec, attempt: DriverAttempt): Promise<string | undefined> {
-  const { tables, loading, mode } = spec.options;
+  const { tables, loading, once, mode } = spec.options;
   for (let number = attempt.number - 1; number > 0; number--) {
     const jobId = jobIdOf({ ...attempt, number });
     const { published, unpublished } = await endKilledJob(spec.out!, jobId, tables);
     for (const folder of foldersOf(spec).slice(1)) await endKilledJob(folder, jobId);
-    if (published.length === 0 || loading !== undefined) continue;
+    if (published.length === 0 || (loading ?? once) !== undefined) continue;
     if (unpublished.length === 0) return jobId;
     if (mode === "append")
       throw new FanfoldError(

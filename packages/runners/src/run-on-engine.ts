@@ -5,6 +5,7 @@ import { type Compiled, compileAccepted } from "@fanfold/dataflow";
 import {
   FanfoldError,
   idleLoadWarnings,
+  isIdle,
   isIgnored,
   type Load,
   needsAnotherRun,
@@ -118,8 +119,9 @@ async function runFrom(run: Run): Promise<JobResult> {
     signal: refused.signal,
     createdMs: submittedMs,
   };
-  // A sink recognizes the commit of an earlier attempt by this id. That of a load goes by its files instead.
-  const ofSinks = attempt && !spec.options.loading && { transactionId: jobIdOf({ ...attempt, number: 1 }) };
+  // A sink recognizes the commit of an earlier attempt by this id. That of a load goes by its files or its key instead.
+  const ofSinks = attempt &&
+    !(spec.options.loading ?? spec.options.once) && { transactionId: jobIdOf({ ...attempt, number: 1 }) };
   let { result, load } = await runOnce(run, { ...loaded, ...ofSinks, jobId: jobIdOf(attempt) });
   while (needsAnotherRun(load, options.reload))
     ({ result, load } = await runOnce(run, { ...loaded, jobId: jobIdOf(undefined) }));
@@ -135,11 +137,15 @@ async function runOnce(run: Run, loaded: Loaded): Promise<{ result: JobResult; l
   const [{ prepared }, { jobId, warn }] = [run.code, loaded];
   try {
     const { spec, splits } = await listed(prepared.spec, loaded);
-    const load = spec.options.basis?.load;
-    const isIdle = load !== undefined && load.from === load.to;
-    if (isIdle) idleLoadWarnings(spec.options).forEach(warn);
+    const { basis } = spec.options;
+    const { load, isRepeat } = basis ?? {};
+    if (isIdle(basis)) idleLoadWarnings(spec.options).forEach(warn);
     loaded.signal.throwIfAborted();
-    if (isIdle) return { result: emptyResult(spec, jobId, run.submittedMs), load };
+    if (isIdle(basis))
+      return {
+        result: { ...emptyResult(spec, jobId, run.submittedMs), ...(isRepeat && { isRepeat }) },
+        load,
+      };
     for (const folder of foldersOf(spec)) await prepareDestination(folder, jobId, true);
     const secrets = Object.keys(secretsOf(run.options));
     const job = await engineJobOf({ ...prepared, spec }, { jobId, splits, secrets });
@@ -171,6 +177,8 @@ async function listed(
     params,
     splitBytes: options.splitBytes,
     loadsFiles,
+    once: options.once,
+    partition: options.partition,
   };
   const splits: (readonly Split[])[] = [];
   const basis = await listJob(

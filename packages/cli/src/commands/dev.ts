@@ -19,7 +19,7 @@ import { followRun } from "../running/follow-run.js";
 import { givenInputs } from "../running/given-inputs.js";
 import { inputsOf, type RunCommandOptions, submitOptions } from "./run.js";
 
-export interface DevOptions extends Omit<RunCommandOptions, "runner"> {
+export interface DevOptions extends Omit<RunCommandOptions, "runner" | "once"> {
   /** In bytes. */
   readonly sample?: number;
   readonly lines?: number;
@@ -73,7 +73,8 @@ async function runOnce(
   options: DevOptions,
 ): Promise<void> {
   const startedMs = performance.now();
-  const { mode: _mode, folders: _folders, ...submission } = submitOptions(options);
+  const { once: _once, ...ofRun } = options;
+  const { mode: _mode, folders: _folders, ...submission } = submitOptions(ofRun);
   const { cacheDir, out, workers, inline, sample = sampleBytesDefault } = options;
   const print = printingOnce();
   const { run, written } = await startTrial(jobFile, {

@@ -37,6 +37,8 @@ export interface SubmissionOptions extends InputOptions {
   readonly force: boolean;
   readonly mode?: NonNullable<SubmitOptions["mode"]>;
   readonly reload?: readonly string[];
+  readonly once?: string;
+  readonly partition?: readonly string[];
   readonly incremental?: boolean;
   readonly json: boolean;
   readonly quiet: boolean;
@@ -57,7 +59,7 @@ export interface RunCommandOptions extends Omit<SubmissionOptions, "out"> {
 export function submitOptions(
   options: Pick<
     SubmissionOptions,
-    "set" | "folder" | "external" | "file" | "secret" | "force" | "mode" | "reload"
+    "set" | "folder" | "external" | "file" | "secret" | "force" | "mode" | "reload" | "once" | "partition"
   >,
 ): Omit<SubmitOptions, "inputs"> {
   const given = new Map(Object.entries(options));
@@ -69,10 +71,21 @@ export function submitOptions(
     force: options.force,
     ...(options.mode && { mode: options.mode }),
     ...(options.reload && { reload: options.reload }),
+    ...(options.once !== undefined && { once: options.once }),
+    ...(options.partition && { partition: partitionOf(options.partition) }),
     ...(options.external === undefined ? {} : { external: options.external }),
     ...(options.file?.length && { files: options.file }),
     ...(options.secret?.length && { secrets: options.secret }),
   };
+}
+
+function partitionOf(texts: readonly string[]): Record<string, string> {
+  const entries = texts.map((text) => /^([^=]*)=?(.*)$/s.exec(text)!.slice(1) as [string, string]);
+  if (new Map(entries).size === entries.length) return Object.fromEntries(entries);
+  throw new FanfoldError(
+    "USAGE",
+    "--partition takes one value for each column. Start a run for each partition.",
+  );
 }
 
 export async function run(

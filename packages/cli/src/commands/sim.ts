@@ -89,8 +89,8 @@ async function prepare(jobFile: string, options: SimulationOptions): Promise<Sim
 }
 
 function simulationOptions(files: readonly string[], options: SimCommandOptions): SimulationOptions {
-  const { coordinators, workers, slots } = options;
-  const wishes = submitOptions({ ...options, folder: {}, force: false });
+  const { coordinators, workers, slots, partition: _isPartitioned, ...others } = options;
+  const wishes = submitOptions({ ...others, folder: {}, force: false });
   const inputs = givenInputs(files, options);
   return { ...wishes, inputs, faults: faultsOf(options), coordinators, workers, slots };
 }

@@ -21,6 +21,7 @@ export function resultJson(result: JobResult): object {
     recordsOut: output.records,
     bytesOut: output.bytes,
     ...(sinkRecords === undefined ? {} : { sinkRecords }),
+    ...(result.isRepeat && { isRepeat: true }),
     ...(result.newFiles && { newFiles: result.newFiles }),
     ...(result.storeUsage && { storeUsage: result.storeUsage }),
     counters: result.counters,
@@ -61,6 +62,8 @@ export function printResult(result: JobResult, isQuiet: boolean): void {
 }
 
 export function resultText(result: JobResult): string {
+  if (result.isRepeat)
+    return terminalSafe(`${result.name} has nothing to do: its outputs already have the rows of this key`);
   const { loaded, waiting = 0 } = result.newFiles ?? {};
   const later = waiting === 0 ? "" : `; ${counted(waiting, "new file")} left for a later run`;
   if (loaded === 0) return terminalSafe(`${result.name} has no new files to load${later}`);

@@ -10,6 +10,7 @@ import {
   json,
   option,
   resumeFlags,
+  runIdentity,
   runOptions,
   secretOption,
   submitArguments,
@@ -112,6 +113,7 @@ export const jobVerbs: readonly Verb[] = [
     args: submitArguments,
     options: [
       ...runOptions,
+      ...runIdentity,
       ...clusterOptions,
       needed(
         new Option(

@@ -207,3 +207,12 @@ export const jobArguments = [
   ["<job>", "job file, TypeScript or JavaScript"],
   ["[input...]", "files, folders or globs, also on s3://, az://, gs:// or hdfs://, or - for standard input"],
 ] as const;
+
+/** The options that say which rows a run is for. `dev` has a `--once` of its own. */
+export const runIdentity: readonly Option[] = [
+  option("--once <key>", "each output takes the rows of this job and key only once"),
+  new Option(
+    "--partition <column=value>",
+    "with replace-partitions: replace exactly this; may be repeated",
+  ).argParser((text: string, earlier: readonly string[] = []) => [...earlier, text]),
+];

@@ -14,6 +14,7 @@ import {
   json,
   option,
   reload,
+  runIdentity,
   runOptions,
   s3Endpoint,
   set,
@@ -101,6 +102,7 @@ export const runningVerbs: readonly Verb[] = [
     args: jobArguments,
     options: [
       ...runOptions,
+      ...runIdentity,
       new Option(
         "--out <dir>",
         "output folder, also on s3://, az://, gs:// or hdfs://, or - for standard output (required, unless all output goes to sinks)",

@@ -66,6 +66,8 @@ export interface JobResult extends Warnings {
   readonly storeUsage?: StoreUsage;
   readonly stages: JobSummary["stages"];
   readonly times: JobSummary["times"];
+  /** Set if all outputs already had the key of `once`, so that the job did nothing. */
+  readonly isRepeat?: true;
   /** Set for a job with `newFiles()`: how many files it has loaded, and how many new ones wait for a later run. */
   readonly newFiles?: { readonly loaded: number; readonly waiting: number };
 }
@@ -228,6 +230,7 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
         times,
         files,
         ...loaded,
+        ...(job.isRepeat && { isRepeat: true }),
       };
     }
     if (job.error !== null)

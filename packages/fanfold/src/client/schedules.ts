@@ -269,7 +269,8 @@ function checkedTiming({ cron, timeZone, after, ...options }: GivenTiming & Warn
 }
 
 /** @throws `USAGE` */
-function checkSchedule({ name, out, force, mode, incremental, reload, params = {} }: AnyOptions): void {
+function checkSchedule(options: AnyOptions): void {
+  const { name, out, force, mode, incremental, reload, once, params = {} } = options;
   const refusal = (message: string): FanfoldError => new FanfoldError("USAGE", message);
   if (name !== undefined) checkName(name);
   if (out === undefined) throw refusal("A schedule needs an output folder.");
@@ -279,6 +280,7 @@ function checkSchedule({ name, out, force, mode, incremental, reload, params = {
     );
   if (reload !== undefined)
     throw refusal("Every run of a schedule would load the files of --reload again. Submit that job once.");
+  if (once !== undefined) throw refusal("With --once, only the first run of a schedule would write rows.");
   if (dueTimeParam in params)
     throw refusal(`The parameter ${dueTimeParam} cannot be set: each run gets its own.`);
 }

@@ -45,6 +45,11 @@ export async function planChains(
   const settings = { ...checkedJobOptions(options), memoryBytes, collectRecords: false };
   const chains = new ChainPipeline(checkedChains(outputs), true);
   const { name = chains.nameOr("chain") } = options;
+  if (options.once !== undefined && options.name === undefined)
+    throw new FanfoldError(
+      "USAGE",
+      "once needs the option name, so that two scripts cannot take each other's keys.",
+    );
   if (!isPortableName(name))
     throw new FanfoldError("USAGE", 'name must be 1 to 100 letters, digits, ".", "_" or "-".');
   const inputs = [...chains.inputs.values()];

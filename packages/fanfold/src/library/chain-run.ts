@@ -4,6 +4,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
+import { inspect } from "node:util";
 import {
   type AttemptProgress,
   type CallPorts,
@@ -16,6 +17,7 @@ import {
 import {
   FanfoldError,
   idleLoadWarnings,
+  isIdle,
   isUpdate,
   type Load,
   type SaveResult,
@@ -109,10 +111,11 @@ export class ChainRun {
     ];
     const splits = await this.#listInputs();
     for (const path of files) await warnIfOwnInput(path, { sources: this.#spec.sources ?? [], splits, warn });
-    if (this.load !== undefined && this.load.from === this.load.to) {
+    const { basis } = this.#spec.options;
+    if (isIdle(basis)) {
       idleLoadWarnings(this.#spec.options).forEach(warn);
       this.#scope.warnings.check();
-      return { rows: 0, counters: {}, skippedRecords: 0 };
+      return { rows: 0, counters: {}, skippedRecords: 0, ...(basis!.isRepeat && { isRepeat: true }) };
     }
     try {
       await uninterrupted(() => prepareDestination(out, jobId, true));
@@ -166,14 +169,26 @@ export class ChainRun {
     const writesFile = sources.some(({ reader }) => reader.kind === "source" && reader.file !== undefined);
     if (out !== null || writesFile) this.#scope.area.makeFolder(dir);
     const splits: (readonly Split[])[] = [];
+    const words =
+      options.mode === "append" ? [...process.argv.slice(1), inspect(params, { depth: null })] : [];
     const listing = listJob(
-      { ...options, jobId, sources, out, folders: [], sourcesOut: join(dir, "sources"), splitBytes },
+      { ...options, jobId, sources, out, folders: [], sourcesOut: join(dir, "sources"), splitBytes, words },
       {
         warn,
         async open(files) {
           signal.throwIfAborted();
           const loadsFiles = options.loading !== undefined;
-          const opening = openJob(code, { jobId, jobName, params, files, signal, loadsFiles });
+          const { once, partition } = options;
+          const opening = openJob(code, {
+            jobId,
+            jobName,
+            params,
+            files,
+            signal,
+            loadsFiles,
+            once,
+            partition,
+          });
           const opened = await (files.length > 0 ? opening : untilAborted(opening, signal));
           // A stream has no files to list.
           return { ...opened, splits: opened.splits.map((own, n) => (streams[n] ? [] : own)) };

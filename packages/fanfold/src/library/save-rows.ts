@@ -34,6 +34,8 @@ const saveOptions: OptionNames<SaveOptions> = {
   force: ["overwrite"],
   mode: [],
   reload: [],
+  once: [],
+  partition: [],
   name: [],
 };
 
@@ -86,7 +88,7 @@ export function saveFiles(outputs: object, options: SaveOptions): Promise<SaveRe
       chain: chain instanceof WritingChain ? chain : asFile(chain, path),
     }));
     const files = all.filter(({ chain }) => !(chain instanceof WritingChain));
-    if (mode !== undefined) throw notOneFile(all[0]!.path);
+    if ((mode ?? options.once ?? options.partition) !== undefined) throw notOneFile(all[0]!.path);
     if (new Set(files.map(({ path }) => path)).size < files.length)
       throw new FanfoldError("USAGE", "Two outputs name the same file.");
     urlLikeWarnings(files.map(({ path }) => path)).forEach(scope.warn);

@@ -61,6 +61,7 @@ import { withMappedStacks } from "./mapped-stacks.js";
 import { outputEffectsIn } from "./output-effects.js";
 import { loadingOf, outputTablesOf } from "./output-tables.js";
 import { pipelinePart, scanOfInput } from "./pipeline-spec.js";
+import { identityOf } from "./run-identity.js";
 import type { SecretOptions } from "./secret-options.js";
 
 export interface SubmitOptions extends BundleOptions, JobOptions, SecretOptions {
@@ -80,6 +81,10 @@ export interface SubmitOptions extends BundleOptions, JobOptions, SecretOptions 
   readonly mode?: OutputMode;
   /** For an input of `newFiles()`: files, folders or globs to read even if they are already loaded. */
   readonly reload?: string | readonly string[];
+  /** Each output takes the rows of this job's name and this key, such as a day, only once. A repeated run does nothing. */
+  readonly once?: string;
+  /** With the mode `"replace-partitions"`: replaces exactly this partition, as in `{ day: "2026-03-01" }`. A row outside it fails the run. */
+  readonly partition?: Readonly<Record<string, string | number>>;
   /** Separate folders for named outputs, by output name. They are committed atomically with `out`. */
   readonly folders?: Readonly<Record<string, string>>;
   /** The job's parameters, as plain values. If the job has a `params` schema, they must match it. */
@@ -99,6 +104,8 @@ export const submitOptions: OptionNames<SubmitOptions> = {
   force: ["overwrite"],
   mode: [],
   reload: [],
+  once: [],
+  partition: [],
   folders: [],
   params: ["parameters", "set"],
 };
@@ -182,6 +189,8 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
     params: encodeValue(params),
   };
   if (place.hidesOutput && common.options.loading !== undefined) throw needsOut();
+  if ((place.hidesOutput || options.out === undefined) && output.once?.knownBy === "folder")
+    throw new FanfoldError("USAGE", "--once keeps its keys with the output, so it needs a folder for --out.");
   if (code.job !== undefined) {
     const { job } = code;
     const own = { ...common, ...jobPart(job, options, records) };
@@ -257,12 +266,13 @@ export function withInputMarks(spec: JobSpec): JobSpec {
 /** Returns the options of a spec that say how its outputs are written. @throws `USAGE`, `JOB_INVALID` */
 export function outputPart(code: Compiled, options: SubmitOptions): OutputOptions {
   checkNamesOfFiles(code, options);
-  return {
+  const output = {
     force: options.force ?? false,
     ...modePart(options),
     ...outputTablesOf(code, options),
     ...loadingOf(code, options),
   };
+  return { ...output, ...identityOf(code, { ...options, ...output }) };
 }
 
 function needsOut(): FanfoldError {

@@ -54,7 +54,11 @@ export interface SaveOptions extends ChainOptions {
   readonly mode?: OutputMode;
   /** For `newFiles()`: files, folders or globs to read even if they are already loaded. */
   readonly reload?: string | readonly string[];
-  /** The name under which an output records the files that `newFiles()` has loaded. Default: `load`. */
+  /** Each output takes the rows of this job's name and this key, such as a day, only once. A repeated run does nothing. */
+  readonly once?: string;
+  /** With the mode `"replace-partitions"`: replaces exactly this partition, as in `{ day: "2026-03-01" }`. A row outside it fails the run. */
+  readonly partition?: Readonly<Record<string, string | number>>;
+  /** The name under which an output records the keys of `once`, which needs it, or the files of `newFiles()`. Default: `load`. */
   readonly name?: string;
 }
 
@@ -64,6 +68,8 @@ export interface SaveResult {
   readonly rows: number;
   readonly counters: Readonly<Record<string, number>>;
   readonly skippedRecords: number;
+  /** Set if all outputs already had the key of `once`, so that the run did nothing. */
+  readonly isRepeat?: true;
   /** The `requests`, `retries`, `bytesRead`, `bytesWritten` and `waitMs` of stores. Absent if the run has used none. */
   readonly storeUsage?: StoreUsage;
   readonly warnings: readonly string[];

@@ -2,7 +2,13 @@
  * The table that records, for each job with `newFiles()` and each table that it writes, the id of the list of files that it has
  * loaded (the *mark*, see `Load` in `job`). A mark changes in the same transaction as the rows.
  */
-import { FanfoldError, type Load, loadConflictText, loadOutcome } from "@fanfold/job";
+import {
+  FanfoldError,
+  type Load,
+  type LoadingTransaction,
+  loadConflictText,
+  loadOutcome,
+} from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedName } from "../server/quoting.js";
 import { openRecordTable } from "./ledger.js";
@@ -11,6 +17,19 @@ import { openRecordTable } from "./ledger.js";
 const columns =
   "job text, target text, relation regclass NOT NULL, mark bigint NOT NULL, PRIMARY KEY (job, target)";
 const isOwn = "job = $1 AND (target = $2 OR relation = to_regclass($2))";
+
+/** Job names have no blanks. */
+const keyInfix = " once ";
+
+/** Returns the step of a transaction, with the name of its mark. A key is a mark of its own, which goes from 0 to 1. */
+export function loadOf({
+  load,
+  once,
+  jobName,
+}: LoadingTransaction): (Load & { jobName: string }) | undefined {
+  if (once === undefined) return load && { ...load, jobName };
+  return { from: 0, to: 1, ahead: [], files: 0, waiting: 0, jobName: jobName + keyInfix + once };
+}
 
 export class LoadMarks {
   readonly #client: Client;
@@ -40,8 +59,13 @@ export class LoadMarks {
     );
     const { target, exists } = rows[0]!;
     const found = await this.#locked(target);
-    const isLost =
-      found?.isSame === false && !(exists && (await client.query(`SELECT FROM ${target} LIMIT 1`)).rowCount);
+    const isEmpty = async (): Promise<boolean> =>
+      !(exists && (await client.query(`SELECT FROM ${target} LIMIT 1`)).rowCount);
+    const isLost = found?.isSame === false && (await isEmpty());
+    // Once this run has filled the new table, the other keys of the dropped one would look like those of a copy.
+    const stale = `FROM ${this.#table} WHERE target = $1 AND job LIKE '%${keyInfix}%' AND (relation = to_regclass($1)) IS NOT TRUE`;
+    if ((await client.query(`SELECT ${stale} LIMIT 1`, [target])).rowCount && (await isEmpty()))
+      await client.query(`DELETE ${stale}`, [target]);
     if (isLost) await this.#remove(target);
     await client.query("COMMIT");
     return { target, mark: isLost ? 0 : Number(found?.mark ?? 0) };

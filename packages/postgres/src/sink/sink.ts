@@ -12,6 +12,7 @@
  */
 
 import {
+  keyTakenWarning,
   type LoadingTransaction,
   type MergeCounts,
   namesKnownTo,
@@ -46,12 +47,14 @@ import {
   lockNotAvailable,
 } from "./ledger.js";
 import { noteOwner, settleLeftovers } from "./leftovers.js";
+import { loadOf } from "./load-marks.js";
 import { abortOutput, commitOutput, goneError } from "./outcomes.js";
 import { markOwnInput, readMarkOf } from "./own-input.js";
 import { canFlow, hasAllColumns, PipelinedWrite } from "./pipelined-write.js";
 import { watchingBlockers } from "./prepared-blockers.js";
 import { descriptionOf, rowCheckOf } from "./row-check.js";
 import { rowStream } from "./row-stream.js";
+import { checkRun, withPartition } from "./run-options.js";
 import { warningsOf } from "./safeguards.js";
 import {
   batchProblemOf,
@@ -97,6 +100,7 @@ export function postgresSink(options: PostgresSinkOptions): TransactionalSink<Po
     open: (transaction, loadsFiles) => sink.stateOf(transaction, loadsFiles),
     commit: (transaction, onProgress) => sink.commitCounted(transaction, onProgress),
     ...(canFlow(usable) && { flow: (transaction, first) => sink.flowOf(transaction, first) }),
+    knowsRuns: true,
     rowCheck: rowCheckOf,
     replacesAll: options.replace === true || (options.sync !== undefined && options.within === undefined),
     columns: Array.isArray(usable.columns) ? usable.columns : undefined,
@@ -160,11 +164,13 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
       throw new PostgresError(
         `replace would keep only the rows of the latest files of newFiles() in ${name}`,
       );
+    checkRun(this.#options, transaction);
+    const isMarked = loadsFiles || transaction.once !== undefined;
     return withServer(this.#options, async (client) => {
       const ledger = this.#ledger(client);
       await ledger.open();
-      const marks = loadsFiles
-        ? (await this.#session(client))!.staging.marksOf(transaction.jobName)
+      const marks = isMarked
+        ? (await this.#session(client))!.staging.marksOf((loadOf(transaction) ?? transaction).jobName)
         : undefined;
       const found = await marks?.open(name);
       const place = `${found?.target}${urlFrom === undefined ? "" : ` at ${urlFrom}`}`;
@@ -174,7 +180,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
       // A table that another job is creating or has locked is checked when the rows are written.
       await beginWriting(client, entryOf(transaction), { lock_timeout: "1s" });
       try {
-        const { table } = await this.#open(client, ledger, loadsFiles);
+        const { table } = await this.#open(client, ledger, isMarked, transaction);
         return { ...state, description: descriptionOf(table, columns, await primaryKeyOf(client, name)) };
       } catch (error) {
         if (codeOf(error) !== lockNotAvailable && codeOf(error) !== uniqueViolation) throw error;
@@ -231,7 +237,10 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     return withServer({ ...this.#options, waitMs: waitForServerMs }, async (client) => {
       const session = await this.#session(client);
       if (session === undefined) throw goneError(entry);
-      await commitOutput(session, entry, { ...transaction, onProgress });
+      await commitOutput(session, entry, {
+        onProgress,
+        onAlreadyLoaded: () => this.#noteSkipped(transaction),
+      });
       const progress = await session.ledger.progressOf(entry);
       warnAll(transaction, warningsOf(progress?.findings));
       return progress?.isUncounted ? undefined : progress?.counts;
@@ -244,6 +253,12 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
       // Without a ledger, nothing was ever prepared.
       if (session !== undefined) await abortOutput(session, entryOf(transaction));
     });
+  }
+
+  #noteSkipped(transaction: LoadingTransaction): void {
+    if (transaction.once !== undefined)
+      warnAll(transaction, [keyTakenWarning(this.#options.table, transaction.once)]);
+    transaction.onAlreadyLoaded?.();
   }
 
   /** @throws `PostgresError` if `keepEdits` needs a mark, and there is none */
@@ -261,8 +276,9 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     client: Client,
     ledger: Ledger,
     loadsFiles: boolean,
+    { partition }: Pick<SinkTransaction, "partition"> = {},
   ): Promise<{ readonly table: TargetTable; readonly isStaged: boolean }> {
-    const table = await openTarget(client, this.#options);
+    const table = await withPartition(client, await openTarget(client, this.#options), partition);
     await checkTarget(client, table);
     if (table.keepEdits && !table.hasVersions)
       throw new PostgresError(
@@ -271,7 +287,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     const foreign = loadsFiles ? table.foreignTables[0] : undefined;
     if (foreign !== undefined)
       throw new PostgresError(
-        `the foreign table ${foreign.name} does not commit together with the record of newFiles(), so a file could be loaded twice`,
+        `the foreign table ${foreign.name} does not commit together with the record of newFiles() or once, so rows could be loaded twice`,
       );
     return {
       table,
@@ -288,9 +304,9 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     transaction: LoadingTransaction,
     values: Iterable<PostgresRow>,
   ): Promise<void> {
-    const [entry, { load, jobName }] = [entryOf(transaction), transaction];
+    const [entry, load] = [entryOf(transaction), loadOf(transaction)];
     await client.query("SAVEPOINT opening");
-    const { table: target, isStaged } = await this.#open(client, ledger, load !== undefined);
+    const { table: target, isStaged } = await this.#open(client, ledger, load !== undefined, transaction);
     const table = {
       ...withTimeUnits(target, transaction),
       skipped: transaction.skipped,
@@ -310,11 +326,11 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
       // Roll back, because a new table, like the ledger row, must not appear before the commit.
       await client.query("ROLLBACK TO SAVEPOINT opening; RELEASE SAVEPOINT opening");
       // If the table already has these files, the ledger row stays, and so the output counts as committed.
-      if (load === undefined || (await staging.marksOf(jobName).isDue(table.sqlName, load))) {
-        await staging.stage(entry, table, rows, load && { ...load, jobName });
+      if (load === undefined || (await staging.marksOf(load.jobName).isDue(table.sqlName, load))) {
+        await staging.stage(entry, table, rows, load);
         await checkSequences(staging.nameOf(entry));
         await ledger.erase(entry);
-      } else transaction.onAlreadyLoaded?.();
+      } else this.#noteSkipped(transaction);
       await client.query("COMMIT");
       return;
     }

@@ -3,6 +3,7 @@
  * exists if and only if its output is prepared. The table's comment contains the statements that publish it,
  * so that a later job can complete the commit of a job that was killed.
  */
+
 import { type Load, warnJob } from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedIdentifier, quotedText } from "../server/quoting.js";
@@ -11,6 +12,7 @@ import { PostgresError } from "../server/server-options.js";
 import { type Entry, type Ledger, stagingPrefix } from "./ledger.js";
 import { LoadMarks } from "./load-marks.js";
 import type { RowStream } from "./row-stream.js";
+import { checkWithin } from "./run-options.js";
 import { type StagedRows, safeguardsOf } from "./safeguard-rules.js";
 import {
   batchOrderOf,
@@ -108,6 +110,7 @@ export class StagingTables {
       isJoint: false,
       updatesFirst: false,
     };
+    await checkWithin(this.#client, table, move);
     const staged: StagedOutput = {
       ...outlineOf(entry, table, given),
       statements: statementsOf(table, move),
@@ -342,7 +345,7 @@ function outlineOf(
   table: TargetTable,
   given: readonly string[],
 ): Omit<StagedOutput, "statements"> {
-  const isAppend = !table.isReplaced && table.key === undefined;
+  const isAppend = !table.isReplaced && (table.key ?? table.partition) === undefined;
   return { job, output, target: table.sqlName, isAppend, scope: scopeOf(table, given), stagedMs: Date.now() };
 }
 

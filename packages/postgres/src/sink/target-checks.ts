@@ -187,11 +187,13 @@ export async function usesStaging(
 }
 
 function stagingReason(
-  { key, isPlainView, hasRowSecurity, hasNewColumns }: TargetTable,
+  { key, isPlainView, hasRowSecurity, hasNewColumns, partition }: TargetTable,
   slots: number,
   loadsFiles: boolean,
 ): string | undefined {
-  if (loadsFiles) return "the prepared transaction of a killed run of newFiles() would block the next one";
+  if (partition !== undefined) return "they are checked against the partition";
+  if (loadsFiles)
+    return "the prepared transaction of a killed run of newFiles() or once would block the next one";
   if (hasNewColumns) return "adding columns would block the table's readers until the commit";
   if (key !== undefined) return "COPY cannot upsert";
   if (isPlainView) return "COPY cannot write to a view";

@@ -58,6 +58,8 @@ export interface TargetTable extends Table {
       }
     | undefined;
   readonly isReplaced: boolean;
+  /** Set if only the rows that meet this condition are replaced. */
+  readonly partition?: { readonly columns: readonly string[]; readonly condition: string };
   /** The statements that created the table or added columns in this transaction. */
   readonly creation: readonly string[];
   readonly hasNewColumns: boolean;

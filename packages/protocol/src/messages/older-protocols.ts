@@ -98,6 +98,7 @@ const dispensable: readonly string[] = [
   "coalesces",
   "sparesCalls",
   "keepsRows",
+  "origin",
   "outputEffects",
 ];
 

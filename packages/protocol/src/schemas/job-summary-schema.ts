@@ -107,6 +107,7 @@ export const jobSummary: s.SchemaOf<JobSummary> = s.record<JobSummary>({
   manifest: s.orNull(manifestSummary),
   error: s.orNull(s.errorReport),
   load: s.optional(load),
+  isRepeat: s.optional(s.literalTrue),
   keptUntilMs: s.optional(s.amount),
   times: s.record<JobSummary["times"]>({
     submittedMs: s.amount,

@@ -40,7 +40,7 @@ import type {
   WorkerAddress,
 } from "@fanfold/scheduler";
 import * as v from "valibot";
-import { basis } from "./basis-schema.js";
+import { basis, once, partition } from "./basis-schema.js";
 
 /** A schema that accepts unknown input and outputs `T`. */
 export type SchemaOf<T> = v.GenericSchema<unknown, T>;
@@ -299,6 +299,8 @@ export const outputOptions: {
       checks: optional(list(text)),
     }),
   ),
+  once: optional(once),
+  partition: optional(partition),
   basis: optional(basis),
   skipped: optional(
     record<NonNullable<OutputOptions["skipped"]>>({

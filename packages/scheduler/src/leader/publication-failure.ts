@@ -99,7 +99,8 @@ export function commitError(
   // If the job can be resumed, a new job beside it could add the rows a second time, even if none are published yet.
   const mayAddTwice =
     sinks.length > 0 || (options.mode === "append" && (parts !== "" || options.keepMs !== 0));
-  const isPartlyPublished = options.basis?.load === undefined && (done.length > 0 || mayAddTwice);
+  const isRepeatable = options.basis?.load !== undefined || options.once !== undefined;
+  const isPartlyPublished = !isRepeatable && (done.length > 0 || mayAddTwice);
   if (!isPartlyPublished && names.length === 1 && done.length === 0) return harmless;
   const published = done.join(", ") || (parts === "" ? "nothing" : "nothing that is known");
   const tries = lastingCodes.includes(error.code) ? "" : ` in ${publicationTriesMax} tries`;

@@ -1,6 +1,6 @@
 /** Applies the commands that change the state of one unfinished job. */
 
-import { diskAdvice, idleLoadWarnings, refusalOf } from "@fanfold/job";
+import { diskAdvice, idleLoadWarnings, isIdle, refusalOf } from "@fanfold/job";
 import { counterNamesMax, keepMsDefault, tasksPerStageMax } from "../limits.js";
 import type {
   Command,
@@ -181,7 +181,7 @@ function plan(job: JobRecord, command: JobPlanned, events: TableEvent[]): void {
   const [{ basis: _, ...options }, { basis }] = [job.spec.options, command];
   job.spec = { ...job.spec, options: { ...options, ...(basis && { basis }) } };
   if (command.sources !== undefined) job.spec = withBoundSources(job.spec, command.sources);
-  if (basis?.load !== undefined && basis.load.from === basis.load.to) {
+  if (isIdle(basis)) {
     for (const warning of idleLoadWarnings(options)) job.warnings.add(warning);
     const refusal = refusalOf(job.allWarnings, options);
     if (refusal !== undefined) {

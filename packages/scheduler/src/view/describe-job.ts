@@ -47,6 +47,7 @@ export function describeJob(
     error: job.error === undefined ? null : withNeed(withWrittenRows(job.error), job.stages),
     ...(job.isKept ? { keptUntilMs: (job.finishedMs ?? 0) + keepMsOf(job.spec) } : {}),
     ...(job.spec.options.basis?.load && { load: job.spec.options.basis.load }),
+    ...(job.spec.options.basis?.isRepeat && { isRepeat: true }),
     times: timesOf(job),
   };
 }

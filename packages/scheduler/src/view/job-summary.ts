@@ -53,6 +53,8 @@ export interface JobSummary {
   readonly error: ErrorReport | null;
   /** The time until which a failed job can be resumed, in milliseconds since the Unix epoch. */
   readonly keptUntilMs?: number;
+  /** Set if all outputs already had the key of `once`, so that the job did nothing. */
+  readonly isRepeat?: true;
   /** Set for a job with `newFiles()`, once its inputs are listed. */
   readonly load?: Load;
   readonly times: JobTimes;

@@ -1,7 +1,7 @@
 /** Finds the state of a job's outputs (`Basis` in `job`) while its inputs are listed, and adjusts those inputs to it. */
 import { type Basis, FanfoldError, type SinkState, type Split, warnJob } from "@fanfold/job";
 import { forgetEarlyListings } from "../input/early-listings.js";
-import type { FileLoad } from "../input/file-load.js";
+import type { FileLoad, OutputMark } from "../input/file-load.js";
 import type { Destination, OutputState } from "../output/committer.js";
 import { publicationError } from "../output/destination.js";
 import { committerOf } from "./known-tables.js";
@@ -11,11 +11,14 @@ export interface BasisRequest extends Omit<Destination, "out"> {
   readonly out: string | null;
   readonly sources: readonly TableInput[];
   readonly sinks?: Readonly<Record<string, SinkState>>;
+  readonly knownBy?: NonNullable<Destination["once"]>["knownBy"] | undefined;
   /** Set to only look, as `explain` does. */
   readonly isDry?: boolean;
 }
 
 export interface JobBasis {
+  /** Whether all outputs have the run's key. */
+  readonly isRepeat: boolean;
   /** The inputs to list. */
   readonly sources: readonly TableInput[];
   /** Takes the splits of the input with this index. */
@@ -60,7 +63,9 @@ export async function openBasis(request: BasisRequest): Promise<JobBasis> {
   const hasBasis = load !== undefined || state.tables.length + descriptions.length > 0;
   // Inputs must be at least as new as the basis, and as the files that the code of a source has written.
   if (hasBasis || sources.some(({ reader }) => reader.kind === "source")) forgetEarlyListings();
+  const marks = request.knownBy === undefined ? [] : marksOf(request, state);
   return {
+    isRepeat: request.knownBy !== "nobody" && marks.length > 0 && marks.every(({ mark }) => mark === 1),
     sources,
     see: (index, splits) => sources[index]!.selection && load!.see(splits),
     newFiles: () => load?.paths ?? [],
@@ -87,22 +92,25 @@ export function tableRootOf({ inputs, reader }: TableInput): string | undefined 
 }
 
 async function stateOf(request: BasisRequest): Promise<OutputState> {
-  const { out, sources, tables, loading } = request;
-  if (out === null || (tables ?? loading) === undefined) return { tables: [], marks: [] };
+  const { out, sources, tables, loading, once } = request;
+  if (out === null || (tables ?? loading ?? once) === undefined) return { tables: [], marks: [] };
   return (await committerOf({ ...request, out })).state(sources.flatMap((each) => tableRootOf(each) ?? []));
 }
 
-async function loadOf(
-  { out, loading, sinks = {}, warn = warnJob }: BasisRequest,
-  state: OutputState,
-): Promise<FileLoad | undefined> {
+async function loadOf(request: BasisRequest, state: OutputState): Promise<FileLoad | undefined> {
+  const { out, loading, warn = warnJob } = request;
   if (out === null || loading === undefined) return undefined;
+  const marks = marksOf(request, state);
+  return (await import("../input/file-load.js")).FileLoad.open({ ...loading, out, marks, warn });
+}
+
+function marksOf({ loading, sinks = {} }: BasisRequest, state: OutputState): readonly OutputMark[] {
   const marks = [...Object.values(sinks).flatMap(({ loaded }) => loaded ?? []), ...state.marks];
   const shared = marks.find(({ place }, index) => marks.findIndex((each) => each.place === place) < index);
   if (shared !== undefined)
     throw new FanfoldError(
       "JOB_INVALID",
-      `Two outputs write to ${shared.place}, which can record only one load of newFiles(). Join them with union().`,
+      `Two outputs write to ${shared.place}, which can record ${loading ? "only one load of newFiles()" : "a key only once"}. Join them with union().`,
     );
-  return (await import("../input/file-load.js")).FileLoad.open({ ...loading, out, marks, warn });
+  return marks;
 }

@@ -7,7 +7,7 @@ import { prepareDestination, publicationError, siteOf } from "../output/destinat
 import type { AfterStep, PublishRequest } from "../output/publish-request.js";
 import type { ShortManifest } from "../output/short-manifest.js";
 import { isAppend } from "../output/updates/commit-rules.js";
-import { forgetDecision, receiptOf } from "../output/updates/decided-commit.js";
+import { decisionOf, noteDecision, receiptOf } from "../output/updates/decided-commit.js";
 import { checkNotOvertaken } from "../output/updates/overtaken-job.js";
 import { committerOf } from "./known-tables.js";
 
@@ -67,7 +67,7 @@ export async function commitPublication(
   ).catch(async (error: unknown) => {
     const receipt = await receiptFor(request).catch(() => undefined);
     if (receipt !== undefined) return receipt;
-    await withdrawIfFinal(request).catch(() => undefined);
+    await noteIfFinal(request).catch(() => undefined);
     throw error;
   });
   if (request.basis?.load === undefined) return manifest;
@@ -81,13 +81,16 @@ export async function commitPublication(
   return manifest;
 }
 
-/** A job that reports a failure is run again, and the rerun must not finish its append. A resume notes the decision anew. */
-async function withdrawIfFinal(request: PublishRequest): Promise<void> {
-  if (isAppend(request) && !request.isRetried) await forgetDecision(await siteOf(request.out), request.jobId);
+/** A job that reports a failure may be run again, which the next job must know (`fateOf`). A resume notes the decision anew. */
+async function noteIfFinal(request: PublishRequest): Promise<void> {
+  if (!isAppend(request) || request.isRetried) return;
+  const site = await siteOf(request.out);
+  const decision = await decisionOf(site, request.jobId);
+  if (decision !== undefined) await noteDecision(site, { ...decision, hasFailed: true });
 }
 
 /** Finishes the commit of a job that has stopped with the lock. It leaves a receipt, because the caller may replace that output next. */
-async function commitOther(decision: PublishRequest): Promise<boolean> {
+async function commitOther(decision: PublishRequest, isDead: boolean): Promise<boolean> {
   const { out, jobId } = decision;
   let manifest: ShortManifest;
   try {
@@ -102,7 +105,7 @@ async function commitOther(decision: PublishRequest): Promise<boolean> {
     throw new FanfoldError(code, text, { details: { path: out }, cause });
   }
   // The other job may wake up and remove the receipt meanwhile.
-  await leaveReceipt(decision, manifest).catch(() => undefined);
+  if (!isDead) await leaveReceipt(decision, manifest).catch(() => undefined);
   return true;
 }
 

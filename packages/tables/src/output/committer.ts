@@ -8,13 +8,13 @@ import type { ShortManifest } from "./short-manifest.js";
 export interface Destination
   extends Pick<
     PublishRequest,
-    "out" | "force" | "owner" | "mode" | "tables" | "loading" | "basis" | "warn"
+    "out" | "force" | "owner" | "mode" | "tables" | "loading" | "once" | "partition" | "basis" | "warn"
   > {}
 
 /** The part of a job's `Basis` that a destination holds. */
 export interface OutputState {
   readonly tables: readonly TableBasis[];
-  /** For a job with `newFiles()`: the mark of each part of the destination that commits on its own. */
+  /** The mark of each part of the destination that commits on its own. With `once`, it is 1 if that part has the key. */
   readonly marks: readonly OutputMark[];
 }
 

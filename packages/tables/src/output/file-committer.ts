@@ -1,4 +1,5 @@
 /** Commits plain files: as a new output, or as an update of an existing one. */
+
 import { isInStore, manifestName, markOf, outputStoreOf, pendingName } from "@fanfold/stores";
 import type { OutputMark } from "../input/file-load.js";
 import type { Committer, Destination } from "./committer.js";
@@ -6,6 +7,7 @@ import { discardDestination, siteOf } from "./destination.js";
 import { Publication } from "./disk/publication.js";
 import type { OutputSite } from "./output-site.js";
 import type { AfterStep, PublishRequest } from "./publish-request.js";
+import { hasKeyIn } from "./short-manifest.js";
 import { removeAbandoned } from "./updates/abandoned-jobs.js";
 
 /** Chooses how a job's files enter the output: by renames on a disk, and by completing their uploads in a store. */
@@ -43,10 +45,14 @@ export function fileCommitter(destination: Destination): Committer {
   };
 }
 
-/** Returns the mark of the plain files in the output folder, if the job loads new files. */
-export async function folderMarks({ out, loading }: Destination): Promise<readonly OutputMark[]> {
-  if (loading === undefined) return [];
-  return [{ place: out, mark: markOf(await (await siteOf(out)).files.head(manifestName), loading.name) }];
+/** Returns the mark of the plain files in the output folder, if the job loads new files or has a key. */
+export async function folderMarks({ out, loading, once }: Destination): Promise<readonly OutputMark[]> {
+  if ((loading ?? once) === undefined) return [];
+  const { files } = await siteOf(out);
+  const head = await files.head(manifestName);
+  // The commit looks for the key again, so a manifest that is being replaced costs only work.
+  const hasKey = once && (await hasKeyIn(files, head, once).catch(() => false));
+  return [{ place: out, mark: loading ? markOf(head, loading.name) : Number(hasKey === true) }];
 }
 
 async function check(destination: Destination): Promise<void> {

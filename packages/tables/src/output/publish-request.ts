@@ -1,4 +1,4 @@
-import type { OutputMode, OutputOptions, OutputTable, Warn } from "@fanfold/job";
+import type { Origin, OutputMode, OutputOptions, OutputTable, Warn } from "@fanfold/job";
 import type { Manifest } from "@fanfold/stores";
 import { isInStore } from "@fanfold/stores";
 
@@ -42,6 +42,9 @@ export interface PublishRequest {
   readonly mode?: OutputMode | undefined;
   readonly tables?: readonly OutputTable[] | undefined;
   readonly loading?: OutputOptions["loading"] | undefined;
+  readonly once?: OutputOptions["once"] | undefined;
+  readonly partition?: OutputOptions["partition"] | undefined;
+  readonly origin?: Origin | undefined;
   readonly basis?: OutputOptions["basis"] | undefined;
   /** Set if an update stands for a whole output, because tables share the folder: there must be no earlier one, unless `force` replaces it. */
   readonly isWhole?: boolean;
@@ -51,10 +54,12 @@ export interface PublishRequest {
   readonly hasSinks?: boolean | undefined;
   /** Whether the commit is tried again if this try fails. */
   readonly isRetried?: boolean | undefined;
-  /** The cluster's appends that have failed in their commit. The same fault may have kept them from withdrawing their decisions. */
+  /** Set in the decision of a job that has given up its commit. */
+  readonly hasFailed?: true;
+  /** The cluster's appends that have failed in their commit. The same fault may have kept them from noting that. */
   readonly failedJobs?: readonly string[] | undefined;
   /** Runs the commit of another job, which holds the lock. Returns false if that commit can never succeed. */
-  readonly commitOther?: (decision: PublishRequest) => Promise<boolean>;
+  readonly commitOther?: (decision: PublishRequest, isDead: boolean) => Promise<boolean>;
   readonly checkUnderLock?: (request: PublishRequest) => Promise<void>;
   /** Every task that wrote output, in the order of stages and indexes. */
   readonly tasks: readonly WinningTask[];
@@ -66,7 +71,7 @@ export interface PublishRequest {
   readonly outputNames?: readonly string[] | undefined;
   /** Receives warnings about the files that are replaced. */
   readonly warn?: Warn | undefined;
-  /** Called, perhaps repeatedly, for each output that takes no rows because another run has loaded the same files. */
+  /** Called, perhaps repeatedly, for each output that takes no rows because another run has loaded the same files or key. */
   readonly onAlreadyLoaded?: ((output: string) => void) | undefined;
   readonly fanfoldVersion: string;
   /**

@@ -2,7 +2,7 @@
 import { createHash, type Hash } from "node:crypto";
 import { basename, dirname, extname } from "node:path";
 import type { InputFiles, Manifest, ManifestFile, ManifestHead, ManifestPart } from "@fanfold/stores";
-import { isValueFolder } from "@fanfold/stores";
+import { isValueFolder, manifestName } from "@fanfold/stores";
 import { manifestOf, type PublishRequest } from "./publish-request.js";
 
 /**
@@ -93,6 +93,22 @@ export async function* partsOf(
 ): AsyncGenerator<ManifestPart> {
   if ((head as ManifestPart | undefined)?.files?.length) yield head!;
   else yield* files.parts(name);
+}
+
+/** Returns whether a manifest has a run's key; undefined if it was replaced since its head was read. */
+export async function hasKeyIn(
+  files: InputFiles,
+  head: ManifestHead | undefined,
+  { name, key }: NonNullable<PublishRequest["once"]>,
+): Promise<boolean | undefined> {
+  if (head?.mode === undefined) return false;
+  let last: ManifestPart = {};
+  for await (last of partsOf(files, manifestName, head));
+  return last.jobId === head.jobId ? keysIn(last, name).includes(key) : undefined;
+}
+
+export function keysIn({ once = {} }: ManifestPart, name: string): readonly string[] {
+  return Object.hasOwn(once, name) ? once[name]! : [];
 }
 
 export async function* filesOf(parts: AsyncIterable<ManifestPart>): AsyncGenerator<ManifestFile> {

@@ -2,34 +2,21 @@
  * Does what an orchestrator does: after a kill or a final failure at each storage call of a commit, it runs the job again on another host.
  * An output that did not have the rows before must then have them once.
  */
-import { mkdirSync, rmSync, symlinkSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { delta } from "@fanfold/job";
 import { isInStore } from "@fanfold/stores";
 import { expect, test, vi } from "vitest";
 import { sampled } from "../../../../test/sweeps.js";
-import { MemoryStore } from "../../../stores/test/memory-store.js";
 import { commitPublication, discardDestination, preparePublication, publish } from "../../src/index.js";
 import { siteOf } from "../../src/output/destination.js";
 import { readTable, stagedJob } from "../delta-jobs.js";
-import { interceptFiles } from "../file-calls.mjs";
 import { holdOpen } from "../open-files.js";
 import { pauses } from "../output/pauses.js";
-import { outInStore, outOnDisk, storeAt } from "../output/places.js";
 import { nightlyJob, rowsIn } from "../table-updates.js";
+import { intercept, places } from "./storage-calls.js";
 
-const places = {
-  NFS: outOnDisk,
-  "a link on NFS": () => {
-    const out = outOnDisk();
-    mkdirSync(`${out}-target`);
-    symlinkSync(`${out}-target`, out);
-    return out;
-  },
-  AWS: () => outInStore(),
-  "a store without conditions": () => outInStore(new MemoryStore()),
-};
 const faults = {
   "is killed": { hasOwner: true, isLasting: true },
   "fails in a script": { hasOwner: true, isLasting: false },
@@ -72,39 +59,6 @@ async function outputsAt(out: string, [, outputs]: Scenario): Promise<string[][]
   if (!outputs.endsWith("Delta")) return [await rowsIn(out)];
   const current = (await readTable(`${out}/current`, table)).map(({ day, item }) => `${day} ${item}`).sort();
   return outputs === "Delta" ? [current] : [current, await rowsIn(`${out}/archive`)];
-}
-
-/** Calls `before` ahead of each storage call, until the returned function is called. */
-function intercept(out: string, before: () => void): () => void {
-  if (!isInStore(out))
-    return interceptFiles(dirname(out), (name, _, perform) => {
-      const call = () => {
-        if (name !== "existsSync") before();
-        return perform();
-      };
-      return name.endsWith("Sync") ? call() : (async () => call())();
-    });
-  const store = storeAt(out);
-  const names = [
-    "list",
-    "find",
-    "read",
-    "write",
-    "remove",
-    "beginUpload",
-    "uploadPart",
-    "completeUpload",
-    "dropUpload",
-  ];
-  for (const name of names) {
-    const own = Reflect.get(store, name).bind(store);
-    const call = (...given: unknown[]) => {
-      before();
-      return own(...given);
-    };
-    Reflect.set(store, name, name === "list" ? call : async (...given: unknown[]) => call(...given));
-  }
-  return () => names.map((name) => Reflect.deleteProperty(store, name));
 }
 
 /** Returns false if the commit has fewer calls. */

@@ -11,6 +11,8 @@ import {
   extensionOf,
   FanfoldError,
   isPipeline,
+  type OutputOptions,
+  runOfSinks,
   type SinkState,
   type SourceFileContext,
   type Split,
@@ -42,6 +44,8 @@ export interface OpeningOrder {
   readonly skipsSinks?: boolean | undefined;
   /** Set if the job has an input of `newFiles()`. */
   readonly loadsFiles?: boolean;
+  readonly once?: OutputOptions["once"];
+  readonly partition?: OutputOptions["partition"];
   readonly files?: SourceFiles;
   readonly limits?: Pick<SourceFileContext, "threads" | "memoryBytes">;
   /** Set to only bind these inputs of a schedule to a run. */
@@ -103,6 +107,8 @@ export class JobOpenings {
         splitBytes,
         skipsSinks: code.skipsSinks,
         loadsFiles: order.loading !== undefined,
+        once: order.once,
+        partition: order.partition,
         files,
         limits: { threads: slots, memoryBytes: executorBytesMax && slots * executorBytesMax },
       },
@@ -212,7 +218,10 @@ export async function openJob({ sinks, sources }: Compiled, order: OpeningHere):
   };
   for (const [output, sink] of order.skipsSinks ? [] : Object.entries(sinks)) {
     try {
-      const [transaction, extension] = [{ jobId, jobName, output, params }, extensionOf(sink)];
+      const [transaction, extension] = [
+        { jobId, ...runOfSinks(jobName, order), output, params },
+        extensionOf(sink),
+      ];
       if (extension === undefined) await sink.check?.(transaction);
       else states[output] = await extension.open({ ...transaction, ...means }, order.loadsFiles === true);
     } catch (thrown) {

@@ -14,6 +14,8 @@ import {
   type Load,
   type LoadingTransaction,
   mergeCounters,
+  type OutputOptions,
+  runOfSinks,
   type SinkTransaction,
   type SkippedInput,
   sinkWarner,
@@ -40,7 +42,7 @@ import {
 export type PublishOrder = Extract<WorkerOrder, { type: "publishOutput" }>;
 
 /** The message that the process reads from its standard input, as one line of JSON. */
-export interface SinkStepOrder {
+export interface SinkStepOrder extends Pick<OutputOptions, "once" | "partition"> {
   readonly sinkStep: PublicationStep;
   readonly bundlePath: string;
   readonly jobId: string;
@@ -184,6 +186,8 @@ function stepOf(order: PublishOrder, bundlePath: string, paths: readonly string[
     params: Buffer.from(order.params as Uint8Array).toString("base64"),
     paths,
     load: order.basis?.load,
+    ...(order.once && { once: order.once }),
+    ...(order.partition && { partition: order.partition }),
     skipped: order.skipped,
   };
 }
@@ -198,7 +202,7 @@ export async function performSinkStep(
   const params = await resolveParams(job, decodeValue(Buffer.from(order.params, "base64")));
   const transaction = {
     jobId,
-    jobName,
+    ...runOfSinks(jobName, order),
     output,
     params,
     ...(ownerPid === undefined ? {} : { ownerPid }),

@@ -1,6 +1,6 @@
 /** Lists a job's inputs and prepares its destinations. A worker does this, because it can reach the storage. */
 
-import { FanfoldError, type Split, type Warn } from "@fanfold/job";
+import { FanfoldError, isIdle, type Split, type Warn } from "@fanfold/job";
 import { encodePlain, type WorkerOrder, type WorkerToCoordinator } from "@fanfold/protocol";
 import { TaskCache } from "@fanfold/reuse";
 import { mountedLocations } from "@fanfold/stores";
@@ -35,8 +35,7 @@ export async function listInputs(
       }
     };
     const basis = await listJob(order, { open, warn, take });
-    if (basis?.load !== undefined && basis.load.from === basis.load.to)
-      return { type: "inputsListed", jobId, splits: [], basis };
+    if (basis !== undefined && isIdle(basis)) return { type: "inputsListed", jobId, splits: [], basis };
     for (const each of outs) await prepareDestination(each, jobId, order.isAlone);
     const partitions = cache && (await new TaskCache(cache.dir, cache.jobName).partitions());
     const answer = {

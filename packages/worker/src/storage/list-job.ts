@@ -1,5 +1,6 @@
 /** The steps before a job's first task. Workers, scripts and other engines share them, so that all have the same rules. */
-import { type Basis, type OutputOptions, outputOptionsOf, type Split, type Warn } from "@fanfold/job";
+import { createHash } from "node:crypto";
+import { type Basis, folderOptionsOf, type OutputOptions, type Split, type Warn } from "@fanfold/job";
 import type { WorkerOrder } from "@fanfold/protocol";
 import {
   checkDestination,
@@ -20,6 +21,8 @@ export interface JobListing
   readonly keepsNumbers?: ListOrder["keepsNumbers"];
   /** Whether the job ends with this process. */
   readonly isAlone?: boolean;
+  /** The arguments and parameters of a script, which has none in its spec. */
+  readonly words?: readonly string[];
   /** The output in whose staging folder sources write their files. Default: `out`. */
   readonly sourcesOut?: string;
 }
@@ -42,7 +45,7 @@ export async function listJob(
   const isOnlyOwn = cache !== undefined && mode === undefined && !force;
   const replacing = isOnlyOwn ? { force: true, owner: cache.jobName } : {};
   // A retried job still has the basis of its first run.
-  const { basis: _, ...options } = outputOptionsOf(job);
+  const { basis: _, ...options } = folderOptionsOf(job);
   for (const each of excludes) await checkDestination(each, { ...options, ...replacing, warn });
   let sinks: Opened["sinks"] = {};
   const known =
@@ -53,7 +56,8 @@ export async function listJob(
       for (const warning of opened.warnings ?? []) warn?.(warning);
       return opened.splits;
     }));
-  const start = await openBasis({ ...options, out, sources, sinks, warn });
+  const start = await openBasis({ ...options, out, sources, sinks, warn, knownBy: job.once?.knownBy });
+  if (start.isRepeat) return { tables: [], sinks: [], isRepeat: true };
   const listing = {
     splitBytes,
     keepsNumbers,
@@ -64,9 +68,24 @@ export async function listJob(
     warn,
   };
   let source = 0;
+  const files =
+    mode === "append" && sources.every(({ reader }) => reader.kind !== "source") && createHash("sha256");
   for await (const splits of splitsByInput(start.sources, listing, known)) {
     start.see(source, splits);
+    if (files)
+      for (const { ranges } of splits)
+        for (const { path, start, fileBytes, modifiedMs } of ranges)
+          if (start === 0) files.update(`${source} ${fileBytes} ${modifiedMs} ${path}\0`);
     await take(source++, splits);
   }
-  return await start.end();
+  const basis = await start.end();
+  if (mode !== "append") return basis;
+  const named = JSON.stringify([sources.map(({ inputs }) => inputs), job.words]);
+  const asked = createHash("sha256").update(named).digest("base64url");
+  return {
+    tables: [],
+    sinks: [],
+    ...basis,
+    origin: { asked, ...(files && { found: files.digest("base64url") }) },
+  };
 }

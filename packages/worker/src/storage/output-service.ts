@@ -1,8 +1,16 @@
 /**
  * Lists a job's inputs and publishes its outputs. Workers do this because they have access to the storage.
  */
+import { createHash } from "node:crypto";
 import { join } from "node:path";
-import { FanfoldError, isMergeOutput, outputOptionsOf, type Warn, warnJob } from "@fanfold/job";
+import {
+  FanfoldError,
+  folderOptionsOf,
+  isMergeOutput,
+  keyTakenWarning,
+  type Warn,
+  warnJob,
+} from "@fanfold/job";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import { placeholderOf, skippedOutputName, twinOf } from "@fanfold/records";
 import type { ManifestSummary, PublicationWinner } from "@fanfold/scheduler";
@@ -73,12 +81,16 @@ async function publishFiles(
     outputs: each.outputs.filter((file) => !isHeld(file)),
   }));
   if (step === "abort") {
-    await abortPublication({ out, ...outputOptionsOf(order) }, jobId);
+    await abortPublication({ out, ...folderOptionsOf(order) }, jobId);
     return { out, files: [] };
   }
   const act = step === "prepare" ? preparePublication : commitPublication;
+  const onSkipped = (output: string): void => {
+    if (order.once) warn(keyTakenWarning(output === "part" ? out : `${out}/${output}`, order.once.key));
+    onAlreadyLoaded?.(output);
+  };
   const manifest = await act(
-    { ...publicationOf({ ...order, winners }, out, recordsDir), warn, onAlreadyLoaded },
+    { ...publicationOf({ ...order, winners }, out, recordsDir), warn, onAlreadyLoaded: onSkipped },
     afterStep,
   );
   const files = manifest.files.map((file) => {
@@ -94,8 +106,9 @@ function publicationOf(order: PublishOrder, out: string, recordsDir: string): Pu
     out,
     jobId,
     jobName,
-    ...outputOptionsOf(order),
+    ...folderOptionsOf(order),
     ...(order.replacesOwn && { force: true, owner: jobName }),
+    ...originOf(order),
     counters,
     inFolders,
     hasSinks: order.hasSinks,
@@ -116,6 +129,14 @@ function publicationOf(order: PublishOrder, out: string, recordsDir: string): Pu
     createdAt: new Date(createdMs).toISOString(),
     ...(collectRecords ? { recordsDir } : {}),
   };
+}
+
+function originOf({ basis, jobName, params }: PublishOrder): Pick<PublishRequest, "origin"> {
+  if (basis?.origin === undefined) return {};
+  const asked = createHash("sha256")
+    .update(`${jobName} ${basis.origin.asked}`)
+    .update(params as Uint8Array);
+  return { origin: { ...basis.origin, asked: asked.digest("base64url") } };
 }
 
 /** Lists the files of typed records. They are outside the output folder, so their names are full paths. */

@@ -5,7 +5,14 @@
  */
 
 import { join } from "node:path";
-import { type ErrorReport, FanfoldError, isPipelinePlan, outputOptionsOf, type Warn } from "@fanfold/job";
+import {
+  type ErrorReport,
+  FanfoldError,
+  isPipelinePlan,
+  outputOptionsOf,
+  runOfSinks,
+  type Warn,
+} from "@fanfold/job";
 import {
   commitError,
   foldersOf,
@@ -113,11 +120,12 @@ async function perform(
     const [output, load] = [participant.name, spec.options.basis?.load];
     const transaction = {
       jobId: publication.transactionId ?? jobId,
-      jobName: spec.name,
+      ...runOfSinks(spec.name, spec.options),
       output,
       params,
       ownerPid: process.pid,
-      ...(load && { load, onAlreadyLoaded: () => publication.onAlreadyLoaded?.(output) }),
+      ...(load && { load }),
+      ...((load ?? spec.options.once) && { onAlreadyLoaded: () => publication.onAlreadyLoaded?.(output) }),
     };
     const answer = await runSinkStep(code, transaction, {
       sinkStep: step,

@@ -110,7 +110,7 @@ class DeltaCommitter implements Committer {
   }
 
   async state(read: readonly string[]): Promise<OutputState> {
-    const isLoad = this.#destination.loading !== undefined;
+    const isLoad = (this.#destination.loading ?? this.#destination.once) !== undefined;
     const [tables, marks]: [TableBasis[], OutputMark[]] = [[], []];
     for (const target of this.#targets) {
       const { root, isMerged } = target;
@@ -166,6 +166,7 @@ class DeltaCommitter implements Committer {
         text: `${stray.name} is not part of the Delta table in ${request.out}, so a vacuum will delete it`,
       });
     const merged = await inParallel(open, 1, async ({ target, snapshot }) => {
+      target.checkPartition(listed.flatMap(({ name }) => (isOf(target, name) ? name : [])));
       const merge = await mergeOf(target, request);
       await merge?.check(snapshot);
       for (const warning of merge?.warnings ?? []) request.warn?.(warning);

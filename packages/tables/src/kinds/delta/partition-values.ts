@@ -9,7 +9,10 @@ import { type DeltaColumn, scalarTypeOf, typeText } from "./delta-schema.js";
  * Parses a partition value. An empty string also means null. @throws `Error` if the text is not a value of
  * the column's type
  */
-export function partitionValue(column: DeltaColumn, text: string | null | undefined): Constant {
+export function partitionValue(
+  column: Pick<DeltaColumn, "name" | "type">,
+  text: string | null | undefined,
+): Constant {
   const kind = scalarTypeOf(column.type);
   if (text === null || text === undefined || text === "") return { type: { kind: "nothing" }, values: [] };
   const values = kind === "any" ? undefined : valuesOf(kind, text);

@@ -1,6 +1,7 @@
 /**
  * A Delta table that a job writes: checks that the job's rows fit it, and builds the actions that add them.
  */
+
 import { randomUUID } from "node:crypto";
 import type { StoredForm } from "@fanfold/formats";
 import {
@@ -19,6 +20,7 @@ import {
 import { visibleFilesBelow } from "@fanfold/stores";
 import { type Destination, tableRoot } from "../../output/committer.js";
 import type { PublishRequest } from "../../output/publish-request.js";
+import { outsideError, PartitionRows } from "../../output/updates/replaced-partitions.js";
 import { type Action, type AddAction, type FileAction, removalOf } from "./actions.js";
 import { withAddedFields } from "./added-columns.js";
 import { fitsType, formsOf } from "./column-fit.js";
@@ -26,6 +28,7 @@ import { columnsOf, type LoggedField, loggedFieldOf, nullableParts, typeText } f
 import { lacksToWrite, mappingOf } from "./features.js";
 import { counterOf } from "./merge-columns.js";
 import { checkTableOwner, hasChangedSince } from "./own-table.js";
+import { PartitionFilter } from "./partition-filter.js";
 import { partitionValue } from "./partition-values.js";
 import { inUtc } from "./partition-zones.js";
 import type { Snapshot } from "./snapshot.js";
@@ -35,6 +38,8 @@ import { canCopy } from "./table-layout.js";
 
 /** Matches the files that a job leaves if it is killed during a table's first commit. No log lists them. */
 const leftFile = /(^|\/)part-[\w-]+-\d{5,}\.parquet$/;
+
+const oncePrefix = "fanfold-once-";
 
 export class TableTarget {
   /** The prefix of the table's files, relative to the output folder. */
@@ -48,6 +53,7 @@ export class TableTarget {
   readonly #fields: readonly LoggedField[];
   readonly #destination: Destination;
   readonly #options: TableKind;
+  readonly #stated: PartitionFilter | undefined;
 
   /** @throws `JOB_INVALID` for columns that a Delta table cannot have */
   constructor(table: OutputTable, destination: Destination) {
@@ -70,13 +76,14 @@ export class TableTarget {
     this.forms = formsIn(destination, name);
     this.#declared = fields;
     this.#fields = fields.map((field) => loggedFieldOf(field)!);
+    this.#stated = destination.partition && new PartitionFilter(destination.partition, this.#fields);
   }
 
   get isMerged(): boolean {
     return this.#options.upsert !== undefined;
   }
 
-  /** Returns the id of the list of files that the job has loaded into this version; 0 for none. */
+  /** Returns the id of the list of files that the job has loaded into this version, or 1 if it has the job's key; else 0. */
   markIn(snapshot: Snapshot): number {
     return Number(snapshot.transactionVersion(this.#loadTransaction) ?? 0);
   }
@@ -89,7 +96,10 @@ export class TableTarget {
   isDone(snapshot: Snapshot, { jobId, onAlreadyLoaded }: PublishRequest): boolean {
     const load = this.#destination.basis?.load;
     if (this.hasCommit(snapshot, jobId)) return true;
-    const isLoaded = load !== undefined && loadOutcome(load, this.markIn(snapshot)) === "skip";
+    const mark = this.markIn(snapshot);
+    const isLoaded = load
+      ? loadOutcome(load, mark) === "skip"
+      : this.#destination.once !== undefined && mark === 1;
     if (isLoaded) onAlreadyLoaded?.(this.table.name ?? "part");
     return isLoaded;
   }
@@ -99,7 +109,7 @@ export class TableTarget {
     return (
       this.#options.upsert?.mode !== undefined &&
       ["inserted", "updated", "deleted"].every((name) => counters[counterOf(this.table.name, name)] === 0) &&
-      this.#destination.basis?.load === undefined &&
+      (this.#destination.basis?.load ?? this.#destination.once) === undefined &&
       snapshot.version >= 0 &&
       this.#schemaChange(snapshot).length === 0
     );
@@ -150,7 +160,8 @@ export class TableTarget {
   }
 
   get #loadTransaction(): string {
-    return `fanfold-load-${this.#destination.loading?.name}`;
+    const { once, loading } = this.#destination;
+    return once ? `${oncePrefix}${once.name} ${once.key}` : `fanfold-load-${loading?.name}`;
   }
 
   get #readVersion(): number | undefined {
@@ -158,7 +169,7 @@ export class TableTarget {
   }
 
   #checkVersion(snapshot: Snapshot): void {
-    const { force, mode, loading } = this.#destination;
+    const { force, mode, loading, once } = this.#destination;
     const setting = (name: string): string | undefined =>
       snapshot.metadata!.configuration?.[name]?.toLowerCase();
     if (!force && mode === undefined)
@@ -174,10 +185,10 @@ export class TableTarget {
         "OUTPUT_UNWRITABLE",
         `has the feature changeDataFeed, whose change files Fanfold cannot write, so it takes no ${this.#mergeMode}`,
       );
-    if (loading !== undefined && setting("delta.setTransactionRetentionDuration") !== undefined)
+    if ((loading ?? once) !== undefined && setting("delta.setTransactionRetentionDuration") !== undefined)
       throw this.#refusal(
         "OUTPUT_UNWRITABLE",
-        "has the property delta.setTransactionRetentionDuration, so it may forget which files newFiles() has loaded. Unset that property",
+        `has the property delta.setTransactionRetentionDuration, so it may forget which ${once ? "keys it has" : "files newFiles() has loaded"}. Unset that property`,
       );
     if ((mode !== "append" || this.isMerged) && setting("delta.appendOnly") === "true")
       throw this.#refusal(
@@ -237,7 +248,12 @@ export class TableTarget {
       createdTime: timestamp,
     };
     const removed = isNew ? [] : [...rewritten, ...this.#replaced(snapshot, added)];
-    const load = this.#destination.basis?.load;
+    const { basis, once, force } = this.#destination;
+    const mark = once ? 1 : basis?.load?.to;
+    // A transaction cannot be removed, so version 0 stands for a forgotten key.
+    const forgotten = snapshot
+      .transactions()
+      .filter(({ appId, version }) => force && appId.startsWith(oncePrefix) && Number(version) !== 0);
     return [
       {
         commitInfo: {
@@ -253,7 +269,10 @@ export class TableTarget {
         ? [{ protocol: { minReaderVersion: 1, minWriterVersion: 2 } }, { metaData }]
         : this.#schemaChange(snapshot)),
       { txn: { appId: transactionOf(jobId), version: 0, lastUpdated: timestamp } },
-      ...(load ? [{ txn: { appId: this.#loadTransaction, version: load.to, lastUpdated: timestamp } }] : []),
+      ...(mark === undefined
+        ? []
+        : [{ txn: { appId: this.#loadTransaction, version: mark, lastUpdated: timestamp } }]),
+      ...forgotten.map(({ appId }) => ({ txn: { appId, version: 0, lastUpdated: timestamp } })),
       ...removed.map((file) => removalOf(file, timestamp, true)),
       ...added.map((add) => ({ add })),
     ];
@@ -282,7 +301,31 @@ export class TableTarget {
       );
     const written = new Set(added.map(partitionOf));
     const adjust = inUtc(snapshot, columns, { timeZone: this.#options.timeZone, warn });
-    return [...snapshot.files.values()].filter((file) => written.has(partitionOf(adjust(file))));
+    const files = [...snapshot.files.values()];
+    if (this.#stated) return files.filter((file) => this.#stated!.hasFile(adjust(file), columns));
+    const [replaced, rows] = [
+      files.filter((file) => written.has(partitionOf(adjust(file)))),
+      new PartitionRows(),
+    ];
+    for (const [when, each] of [
+      ["after", added],
+      ["before", replaced],
+    ] as const)
+      for (const file of columns.length === 0 ? [] : each) {
+        const folder = columns.map(({ name, stored }) => `${name}=${file.partitionValues[stored]}`).join("/");
+        const count = Number(/"numRecords":\s*(\d+)/.exec(file.stats ?? "")?.[1] ?? 0);
+        rows.add(partitionOf(when === "after" ? file : adjust(file)), folder, when, count);
+      }
+    for (const warning of rows.advice(this.root)) warn?.(warning);
+    return replaced;
+  }
+
+  /** @throws `VALUE_UNSUPPORTED` if one of the job's files is outside the partition that it has stated */
+  checkPartition(names: readonly string[]): void {
+    const outside = names.find((name) => this.#stated?.hasName(name) === false);
+    if (outside === undefined) return;
+    const folder = outside.slice(this.prefix.length, outside.lastIndexOf("/"));
+    throw outsideError(this.root, folder, this.#destination.partition!);
   }
 
   #differenceFrom(snapshot: Snapshot): string | undefined {

@@ -1,9 +1,12 @@
 /** Completes or removes the unfinished work of killed jobs at an output. */
+
 import type { Warn } from "@fanfold/job";
-import { manifestName, together } from "@fanfold/stores";
+import { includesJob, manifestName, together } from "@fanfold/stores";
 import type { OutputSite } from "../output-site.js";
 import { settlePending } from "../pending-folder.js";
+import { fateOf } from "./commit-rules.js";
 import { lockHolder } from "./commit-state.js";
+import { decisionOf } from "./decided-commit.js";
 import { isOwnerGone } from "./job-owner.js";
 import { hasDeadOwner, releaseLock } from "./output-lock.js";
 import { discardAt } from "./pending-update.js";
@@ -19,6 +22,8 @@ export async function removeAbandoned(site: OutputSite, warn?: Warn): Promise<bo
     const owner = await site.staging.owner(jobId).catch(() => undefined);
     if (owner !== undefined && isOwnerGone(owner)) dead.add(jobId);
   }
+  if (holder !== undefined && dead.has(holder.jobId) && (await awaitsNextCommit(site, holder.jobId)))
+    dead.delete(holder.jobId);
   for (const jobId of dead) {
     await cleanUp(site, jobId).catch((error: Error) =>
       warn?.({
@@ -28,6 +33,12 @@ export async function removeAbandoned(site: OutputSite, warn?: Warn): Promise<bo
     );
   }
   return dead.size > 0;
+}
+
+/** Whether a killed job's rows may have to be published. The next commit decides that, because it knows its own rows. */
+async function awaitsNextCommit(site: OutputSite, jobId: string): Promise<boolean> {
+  const fate = fateOf({ decision: await decisionOf(site, jobId), life: "dead" }, {});
+  return fate !== "undo" && !includesJob(await site.files.head(manifestName), jobId);
 }
 
 /** Stops a killed job permanently, and completes or removes what it has left. */

@@ -32,11 +32,23 @@ export interface Leftover {
   readonly life: "dead" | "lost" | "stalled";
 }
 
-/** Decides whether the next job finishes or undoes the commit of a stopped one. */
-export function fateOf({ decision, life }: Leftover): "finish" | "undo" {
-  if (decision === undefined || life === "dead") return "undo";
-  // A job that cannot report success is usually run again, which would add its rows twice.
-  return isAppend(decision) && life === "lost" ? "undo" : "finish";
+/**
+ * Decides what the next job does with the commit of a stopped one. `compare` finishes it, and the next job then replaces its files
+ * if it has written the same ones. Undoing is safe if nothing else is published, or if the next job brings the same rows.
+ */
+export function fateOf(
+  { decision, life }: Leftover,
+  next: Pick<PublishRequest, "origin">,
+): "finish" | "compare" | "undo" {
+  if (decision === undefined) return "undo";
+  if (decision.once !== undefined) return "finish";
+  if (!isAppend(decision)) return life === "dead" ? "undo" : "finish";
+  if (life === "stalled" && !decision.hasFailed) return "finish";
+  const { origin } = decision;
+  // Earlier releases noted no origin.
+  if (isOnlyOutput(decision) || origin === undefined) return "undo";
+  if (origin.asked !== next.origin?.asked) return "finish";
+  return origin.found !== undefined && origin.found === next.origin.found ? "undo" : "compare";
 }
 
 /** Whether the job publishes nothing else, so that undoing this commit undoes the whole job. */

@@ -2,9 +2,12 @@
  * Observes an output for one job's commit. Each try takes one state, `commit-rules.ts` decides, and the change carries that state
  * as its precondition.
  */
+
 import { isPortableName, isSwitchedOff } from "@fanfold/job";
 import { type ManifestHead, manifestName, type Note, pendingName, together } from "@fanfold/stores";
 import type { Condition, FoundManifest, OutputSite, Seen, SiteLock } from "../output-site.js";
+import type { PublishRequest } from "../publish-request.js";
+import { hasKeyIn } from "../short-manifest.js";
 
 export interface Holder {
   readonly jobId: string;
@@ -22,17 +25,22 @@ export interface CommitState extends Seen {
   /** Whether `pending` is that of another job, which still has its staging. */
   readonly isRivalStaged: boolean;
   readonly manifest: ManifestHead | undefined;
+  /** Whether `manifest` has the job's key; undefined if it has just been replaced. */
+  readonly hasKey: boolean | undefined;
   readonly lock: Held | undefined;
 }
 
+const parts = ["isStaged", "pending", "manifest", "lock"] as const;
 type Part = "isStaged" | "pending" | "manifest" | "lock";
 
 export class CommitObserver {
   readonly #site: OutputSite;
   readonly #jobId: string;
+  readonly #once: PublishRequest["once"];
   #last: CommitState | undefined;
 
-  constructor(site: OutputSite, jobId: string) {
+  constructor(site: OutputSite, jobId: string, once?: PublishRequest["once"]) {
+    this.#once = once;
     this.#site = site;
     this.#jobId = jobId;
   }
@@ -51,7 +59,10 @@ export class CommitObserver {
     const [pending, found] = [announced?.head, { [pendingName]: announced, [manifestName]: complete }];
     const rival = pending?.jobId ?? jobId;
     const isRivalStaged = rival !== jobId && isPortableName(rival) && (await site.staging.exists(rival));
-    this.#last = { atMs, found, isStaged, pending, isRivalStaged, manifest: complete?.head, lock };
+    const [manifest, last] = [complete?.head, this.#last];
+    const known = manifest?.jobId === last?.manifest?.jobId ? last?.hasKey : undefined;
+    const hasKey = known ?? (this.#once !== undefined && (await hasKeyIn(site.files, manifest, this.#once)));
+    this.#last = { atMs, found, isStaged, pending, isRivalStaged, manifest, hasKey, lock };
     return this.#last;
   }
 
@@ -67,7 +78,7 @@ export class CommitObserver {
       const isSame = (part: Part): boolean =>
         identityOf(state, part) === identityOf(before!, part) ||
         (part === expected && (part === "isStaged" || (state[part]?.jobId ?? this.#jobId) === this.#jobId));
-      if (before && (["isStaged", "pending", "manifest", "lock"] as const).every(isSame)) return state;
+      if (before && state.hasKey !== undefined && parts.every(isSame)) return state;
     }
   }
 

@@ -1,9 +1,9 @@
 /**
  * Lets one job at a time change an output in place. The lock belongs to the job, so any of its workers may continue under it.
  *
- * The publishing worker renews the lock regularly. If another job finds it unchanged for a minute, it acts as one more worker of the
- * holder, and finishes that commit (`decided-commit.ts`). It discards a holder that is dead, or that cannot be finished. Either way
- * the holder's staging is gone afterwards, and its delayed calls fail (`output-site.ts`). So time decides only when a job stops waiting.
+ * The publishing worker renews the lock regularly. If another job finds its holder dead, or the lock unchanged for a minute, it either
+ * finishes that commit as one more worker of the holder, or discards it (`fateOf`). Either way the holder's staging is gone
+ * afterwards, and its delayed calls fail (`output-site.ts`). So time decides only when a job stops waiting.
  */
 
 import { randomUUID } from "node:crypto";
@@ -56,6 +56,8 @@ export async function releaseLock(site: OutputSite, jobId: string): Promise<void
 
 export class OutputLock {
   readonly observer: CommitObserver;
+  /** A job whose append this one has finished, and may be about to repeat. */
+  resembled: string | undefined;
   readonly #site: OutputSite;
   readonly #request: PublishRequest;
   readonly #jobId: string;
@@ -64,7 +66,7 @@ export class OutputLock {
     this.#site = site;
     this.#request = request;
     this.#jobId = request.jobId;
-    this.observer = new CommitObserver(site, request.jobId);
+    this.observer = new CommitObserver(site, request.jobId, request.once);
   }
 
   /**
@@ -162,8 +164,11 @@ export class OutputLock {
       });
     const decision = await decisionOf(site, jobId);
     const life = isDead ? "dead" : owner !== undefined || failedJobs?.includes(jobId) ? "lost" : "stalled";
-    if (fateOf({ decision, life }) === "finish" && (await commitOther?.(decision!)))
+    const fate = fateOf({ decision, life }, this.#request);
+    if (fate !== "undo" && (await commitOther?.(decision!, isDead))) {
       report("this job has finished its commit");
+      if (fate === "compare") this.resembled = jobId;
+    }
     if ((await lockHolder(site))?.jobId !== jobId) return undefined;
     // A cluster reports the success of a job that has got as far as removing its staging, so nobody runs that job again.
     const mayBeRepeated = owner !== undefined || (await this.#isStaged(jobId));

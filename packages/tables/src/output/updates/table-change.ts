@@ -1,4 +1,5 @@
 /** Decides which files of a table an update keeps, and what its manifest says afterwards. */
+
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
 import { folderTimeKey, folderValues } from "@fanfold/formats";
@@ -22,10 +23,11 @@ import { outputExists } from "../disk/output-target.js";
 import type { NewFiles, OutputSite } from "../output-site.js";
 import { manifestOf, type PublishRequest } from "../publish-request.js";
 import { extensionOf } from "../published-names.js";
-import { partsOf } from "../short-manifest.js";
+import { keysIn, partsOf } from "../short-manifest.js";
 import { isOnlyOutput } from "./commit-rules.js";
 import type { CommitState } from "./commit-state.js";
 import { surveyPartitions } from "./partition-survey.js";
+import { outsideError, PartitionRows } from "./replaced-partitions.js";
 
 /**
  * How many earlier jobs a table's manifest lists. A repeated commit must find its own job there, even if
@@ -47,7 +49,9 @@ export class TableChange {
    */
   readonly #layouts = new Map<string, Set<string>>();
   /** The id of an interrupted job that has already appended the same files as this one. */
-  #repeated: string | undefined;
+  repeated: string | undefined;
+  readonly #rows = new PartitionRows();
+  #once: Manifest["once"];
   #hasOwnNames = false;
   #hasPartitions = false;
   #hasExpired = false;
@@ -77,7 +81,7 @@ export class TableChange {
     const change = new TableChange(site, request, files, base);
     await change.#seeNewFiles();
     await change.#checkOwnNames();
-    const mayRepeat = request.mode === "append" && load === undefined && !request.isWhole;
+    const mayRepeat = request.mode === "append" && (load ?? request.once) === undefined && !request.isWhole;
     if (mayRepeat && base?.mode === "append" && interrupted.includes(base.jobId))
       await change.#compareWith(base.jobId);
     await change.#seeOldFiles();
@@ -98,7 +102,9 @@ export class TableChange {
 
   /** The manifest after the update. Its totals cover the whole table. */
   get manifest(): Manifest {
-    const { jobName, basis } = this.#request;
+    const { jobName, basis, once: run, isWhole } = this.#request;
+    const kept = isWhole || this.#once === undefined ? {} : { once: this.#once };
+    const keys = run ? { once: { ...kept.once, [run.name]: [...keysIn(kept, run.name), run.key] } } : kept;
     const base = this.#base;
     const loads = basis?.load === undefined ? base?.loads : { ...base?.loads, [jobName]: basis.load.to };
     const loaded =
@@ -117,7 +123,7 @@ export class TableChange {
     };
     // Use the measured totals, because files that were rewritten with another schema differ in size from what
     // their tasks reported.
-    if (base === undefined) return { ...own, totals: { ...own.totals, ...this.#totals } };
+    if (base === undefined) return { ...own, totals: { ...own.totals, ...this.#totals }, ...keys };
     const { files, counters, totals: _, ...head } = own;
     const outputs = [...new Set([...(base.outputs ?? []), ...(own.outputs ?? [])])];
     return {
@@ -127,6 +133,7 @@ export class TableChange {
       files,
       counters,
       totals: this.#totals,
+      ...keys,
     };
   }
 
@@ -198,7 +205,8 @@ export class TableChange {
 
   async *#oldFiles(): AsyncGenerator<ManifestFile> {
     if (this.#base === undefined) return;
-    for await (const { files = [], replaces = [] } of this.#oldParts()) {
+    for await (const { files = [], replaces = [], once } of this.#oldParts()) {
+      this.#once = once ?? this.#once;
       this.#hasExpired ||= replaces.length > 0;
       // If the manifest lists this job's files, another worker has committed. Continuing would replace the
       // job's own files.
@@ -209,7 +217,7 @@ export class TableChange {
   }
 
   #isReplaced({ name, jobId, records }: ManifestFile): boolean {
-    if (this.#request.isWhole || (jobId !== undefined && jobId === this.#repeated)) return true;
+    if (this.#request.isWhole || (jobId !== undefined && jobId === this.repeated)) return true;
     // A file without rows outside the partition folders is only a placeholder for an empty table, so new
     // files replace it.
     if (records === 0 && !isValueFolder(name) && this.#layouts.has(tableOf(name))) return true;
@@ -217,7 +225,14 @@ export class TableChange {
   }
 
   #isInReplacedPartition(name: string): boolean {
-    return this.#partitions.size > 0 && this.#partitions.has(partitionOf(name));
+    const { partition, inFolders, outputNames = [] } = this.#request;
+    if (partition === undefined) return this.#partitions.size > 0 && this.#partitions.has(partitionOf(name));
+    const values = folderValues(name);
+    const isSame = ([column, text]: [string, string]): boolean =>
+      JSON.stringify(comparable(values.get(column) ?? null)) === JSON.stringify(comparable(text));
+    return (
+      (inFolders ? outputNames : ["part"]).includes(tableOf(name)) && Object.entries(partition).every(isSame)
+    );
   }
 
   async #seeNewFiles(): Promise<void> {
@@ -227,8 +242,12 @@ export class TableChange {
       if (this.#isOwnName(file.name)) this.#hasOwnNames = true;
       else this.#layouts.set(table, (this.#layouts.get(table) ?? new Set<string>()).add(layoutOf(file.name)));
       // The skipped records of earlier runs are kept, because they belong to other partitions.
-      if (replaces && table !== skippedOutputName && file.records !== 0)
+      if (replaces && table !== skippedOutputName && file.records !== 0) {
         this.#partitions.add(partitionOf(file.name));
+        this.#countPartition(file, "after");
+        if (!this.#isInReplacedPartition(file.name))
+          throw outsideError(this.#site.out, posix.dirname(file.name), this.#request.partition!);
+      }
       this.#count(file);
     }
   }
@@ -275,7 +294,9 @@ export class TableChange {
           stale ??= file.name;
         this.#count(file);
       } else if (file.records > 0 && !isValueFolder(file.name)) flat ??= file.name;
+      else this.#countPartition(file, "before");
     }
+    this.warnings.push(...this.#rows.advice(this.#site.out));
     if (this.#request.mode === "replace-partitions" && stale !== undefined)
       this.warnings.push({
         code: "OUTPUT_INCOMPLETE",
@@ -286,6 +307,11 @@ export class TableChange {
         code: "STORED_ROWS_LOST",
         text: withFlags`${this.#site.out} has no partitions, so files such as ${flat} are replaced as a whole; to keep earlier rows, write with inFolders(), or use --mode append`,
       });
+  }
+
+  #countPartition({ name, records }: ManifestFile, when: "before" | "after"): void {
+    if (this.#request.mode === "replace-partitions" && this.#request.partition === undefined)
+      this.#rows.add(partitionOf(name), posix.dirname(name), when, records);
   }
 
   #checkLayout(name: string): void {
@@ -315,7 +341,7 @@ export class TableChange {
       });
       return;
     }
-    this.#repeated = jobId;
+    this.repeated = jobId;
     this.warnings.push({
       code: "COMMIT_REPORT",
       text: `job ${jobId} had appended the same files before it stopped, so they are not appended twice${isOnlyOutput(this.#request) ? "" : "; Delta tables and sinks have got the rows of both runs"}`,
@@ -359,12 +385,14 @@ function layoutOf(name: string): string {
  */
 function partitionOf(name: string): string {
   const folder = name.slice(0, name.lastIndexOf("/") + 1);
-  const values = [...folderValues(name)].map(([column, text]) => {
-    const isTime = /^\d{4}-\d\d-\d\d(?: [\d:.]+|T[\d:.]+Z)?$/.test(text ?? "");
-    const time = isTime ? folderTimeKey(text!) : undefined;
-    return [column, time === undefined ? text : { time }];
-  });
+  const values = [...folderValues(name)].map(([column, text]) => [column, comparable(text)]);
   return JSON.stringify([folder.split("/").filter((each) => !isValueFolder(each)), values]);
+}
+
+function comparable(text: string | null): unknown {
+  const isTime = /^\d{4}-\d\d-\d\d(?: [\d:.]+|T[\d:.]+Z)?$/.test(text ?? "");
+  const time = isTime ? folderTimeKey(text!) : undefined;
+  return time === undefined ? text : { time };
 }
 
 function plainOutputsOf({ outputNames = [], tables = [] }: PublishRequest): readonly string[] {

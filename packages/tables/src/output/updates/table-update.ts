@@ -149,7 +149,16 @@ export class TableUpdate {
 
   async #write(locked: CommitState, replaced: DiskSort<boolean>): Promise<CommitState> {
     const [site, observer, { jobId, warn }] = [this.#site, this.#observer, this.#request];
-    const change = await TableChange.of(site, this.#request, this.#new, locked, locked.lock!.after);
+    const { resembled } = this.#lock;
+    const change = await TableChange.of(site, this.#request, this.#new, locked, [
+      ...locked.lock!.after,
+      ...(resembled === undefined ? [] : [resembled]),
+    ]);
+    if (resembled !== undefined && change.repeated !== resembled)
+      change.warnings.push({
+        code: "INPUT_REPEATED",
+        text: `job ${resembled} had the same inputs and parameters as this one, and its rows are in ${site.out} too; if this run repeats it, delete one of them`,
+      });
     const isCurrent = (now: CommitState): boolean => now.manifest?.jobId === locked.manifest?.jobId;
     const isTurn = (now: CommitState): boolean => isCurrent(now) && mayAnnounce(now, jobId);
     const isOpen = (now: CommitState): boolean => isCurrent(now) && now.isStaged && isUpdating(now, jobId);
@@ -178,11 +187,12 @@ export class TableUpdate {
     return observer.look("manifest");
   }
 
-  /** Whether the output has the job's rows, or those that another run has made of the same new files. */
-  #isDone({ manifest }: CommitState): boolean {
+  /** Whether the output has the job's rows, or those that another run has made of the same new files or for the same key. */
+  #isDone({ manifest, hasKey }: CommitState): boolean {
     const { jobId, jobName, basis } = this.#request;
     return (
       includesJob(manifest, jobId) ||
+      hasKey === true ||
       (basis?.load !== undefined && loadOutcome(basis.load, markOf(manifest, jobName)) === "skip")
     );
   }

@@ -1,0 +1,91 @@
+/** Turns `once` and `partition` into options of a job's outputs, and refuses them where an output could not honour them. */
+import type { Compiled } from "@fanfold/dataflow";
+import {
+  extensionOf,
+  FanfoldError,
+  isMergeOutput,
+  type OutputOptions,
+  shownOption,
+  type WriterSpec,
+  withFlags,
+} from "@fanfold/job";
+
+interface Given extends Pick<OutputOptions, "mode" | "loading"> {
+  readonly once?: string | undefined;
+  readonly partition?: Readonly<Record<string, string | number>> | undefined;
+  readonly incremental?: boolean | undefined;
+}
+
+interface FileOutput {
+  readonly name: string;
+  readonly writer: WriterSpec | undefined;
+}
+
+const usage = (message: string): FanfoldError => new FanfoldError("USAGE", message);
+
+/** @throws `USAGE` */
+export function identityOf(code: Compiled, given: Given): Pick<OutputOptions, "once" | "partition"> {
+  if (given.once === undefined && given.partition === undefined) return {};
+  const flag = given.once === undefined ? withFlags`--partition` : withFlags`--once`;
+  if (code.pipeline?.outputs.some(({ isWrittenByCalls }) => isWrittenByCalls))
+    throw usage(`${flag} cannot be used with writeBatches(), which writes before the commit.`);
+  if (given.loading !== undefined)
+    throw usage(`${flag} cannot be used with newFiles(), which already loads each file once.`);
+  const old = Object.entries(code.sinks).find(
+    ([, sink]) => extensionOf(sink) && !extensionOf(sink)!.knowsRuns,
+  );
+  if (old !== undefined)
+    throw usage(`${flag} needs Fanfold 0.10.0 or later in the project that has the sink ${old[0]}.`);
+  return {
+    ...(given.once !== undefined && { once: onceOf(code, given) }),
+    ...(given.partition !== undefined && { partition: partitionOf(code, given) }),
+  };
+}
+
+function onceOf(code: Compiled, { once: key, mode, incremental }: Given): NonNullable<OutputOptions["once"]> {
+  // An empty key is usually a variable that was not set.
+  if (typeof key !== "string" || !/^[^\p{Cc}\p{Cs}]{1,200}$/u.test(key))
+    throw usage(withFlags`--once takes a text of 1 to 200 printable characters, not ${shownOption(key)}.`);
+  if (incremental === true) throw usage("--once cannot be used with --incremental.");
+  const hasFiles = fileOutputsOf(code).length > 0;
+  if (hasFiles && mode === undefined)
+    throw usage(
+      withFlags`--once needs --mode append or --mode replace-partitions, because an output that is replaced as a whole forgets its keys.`,
+    );
+  const hasCustom = Object.values(code.sinks).some((sink) => extensionOf(sink) === undefined);
+  const knownBy = hasFiles || (hasCustom && mode !== undefined) ? "folder" : hasCustom ? "nobody" : "sinks";
+  return { name: code.name, key, knownBy };
+}
+
+function partitionOf(code: Compiled, { partition, mode }: Given): NonNullable<OutputOptions["partition"]> {
+  const entries =
+    typeof partition === "object" && !Array.isArray(partition) ? Object.entries(partition ?? {}) : [];
+  if (entries.length === 0) throw usage('partition takes columns with values, as in { day: "2026-03-01" }.');
+  if (mode !== "replace-partitions") throw usage(withFlags`--partition needs --mode replace-partitions.`);
+  const outputs = fileOutputsOf(code);
+  if (code.job !== undefined && outputs.length > 1)
+    throw usage("--partition cannot be used with the named file outputs of defineJob(). Use a pipeline.");
+  for (const [column, value] of entries) {
+    if (typeof value === "string" ? value === "" : !Number.isFinite(value))
+      throw usage(
+        `The partition ${column} needs a text or a number as its value, not ${shownOption(value)}.`,
+      );
+    const unfit = outputs.find(({ writer }) => !writer?.folders?.names.includes(column));
+    if (unfit !== undefined)
+      throw usage(
+        `The output${unfit.name === "part" ? "" : ` ${unfit.name}`} is not partitioned by ${column}. Write it with inFolders() or partitionBy.`,
+      );
+  }
+  return Object.fromEntries(entries.map(([column, value]) => [column, String(value)]));
+}
+
+function fileOutputsOf({ job, pipeline, sinks }: Compiled): readonly FileOutput[] {
+  return (
+    pipeline?.outputs.filter(({ name, sink }) => sink === undefined && !isMergeOutput(name)) ?? [
+      { name: "part", writer: job?.output?.writer },
+      ...Object.entries(job?.outputs ?? {}).flatMap(([name, { writer }]) =>
+        name in sinks ? [] : { name, writer },
+      ),
+    ]
+  );
+}
