@@ -15,5 +15,6 @@ export { replicasMax } from "./log/member-changes.js";
 export type { NodeLog } from "./ports.js";
 export { DueTimes } from "./schedules/due-times.js";
 export type { NotifyOptions } from "./schedules/notifier.js";
-export { dueTimeParam } from "./schedules/run-params.js";
+export { periodName } from "./schedules/periods.js";
+export { dueTimeParam, paramsOfRun } from "./schedules/run-params.js";
 export type { CoordinatorInside, CoordinatorWatcher, JobVerb, WatchedEvent } from "./watcher.js";

@@ -106,6 +106,8 @@ export interface SinkExtension {
   readonly columns?: readonly string[] | undefined;
   /** The fields that the options of an upsert name, for the planner to check. */
   readonly upsert?: Readonly<Record<"newer" | "deleteIf", string | undefined>>;
+  /** Set if rows are merged by key, so that a repeat adds none. */
+  readonly isKeyed?: boolean;
   /** Set if the table keeps only the rows of the job. */
   readonly replacesAll?: boolean;
   /** Set if the sink honours `once` and `partition`. Those of earlier releases ignore them. */

@@ -3,7 +3,7 @@
  * numbers on every machine, and the log can name steps by them.
  */
 
-import type { TransactionalSink, Warning, WriterSpec } from "@fanfold/job";
+import type { InputSpec, TransactionalSink, Warning, WriterSpec } from "@fanfold/job";
 import type { CallSite } from "./call-site.js";
 import type { Effects } from "./effects/effects.js";
 import type { JobCode } from "./effects/job-code.js";
@@ -76,6 +76,10 @@ interface Origin {
 
 /** The default export of each job of chains, by the `plan` function that wraps it. */
 export const chainExports: WeakMap<object, unknown> = new WeakMap();
+
+/** For a schedule's job of chains: returns the sources that its code makes for a run, by the number of their input. */
+export const chainSources: WeakMap<object, (params: unknown) => readonly (InputSpec | undefined)[]> =
+  new WeakMap();
 
 export function originOf(plan: UserFunction, params: unknown): Origin {
   const exported = chainExports.get(plan);

@@ -56,7 +56,14 @@ export {
 } from "./table/access-list.js";
 export { type CheckResult, checkResults } from "./table/check-results.js";
 export type { Command, JobChange, ManifestSummary, PublishedFile } from "./table/command.js";
-export { outcomeAt, type RunPolicy, readyDue } from "./table/due-queue.js";
+export {
+  needsEachRun,
+  openDueTimes,
+  outcomeAt,
+  type QueuedDue,
+  type RunPolicy,
+  readyDue,
+} from "./table/due-queue.js";
 export { JobRecord } from "./table/job-record.js";
 export {
   codeOf,
@@ -66,6 +73,7 @@ export {
   type JobState,
   type OutputEffect,
   outputEffectsOf,
+  type PeriodUnit,
   type ScheduledRun,
   type SecretsRef,
   type SpecOptions,

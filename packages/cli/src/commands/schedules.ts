@@ -1,5 +1,6 @@
 /** `fanfold schedules` and its subcommands. */
 
+import { periodName } from "@fanfold/coordinator";
 import { calendarMonths, type DueState, runNotes, runResult } from "@fanfold/history";
 import type { ScheduleAction } from "@fanfold/protocol";
 import {
@@ -20,6 +21,7 @@ import { terminalSafe } from "../display/terminal-safe.js";
 import type { JobCommandOptions } from "./jobs.js";
 
 const barWidth = 12;
+const namedMax = 10;
 
 export async function showSchedules(name: string | undefined, options: JobCommandOptions): Promise<void> {
   const target = targetOf(options);
@@ -38,6 +40,7 @@ export async function showSchedules(name: string | undefined, options: JobComman
     one && policyText(one),
     one?.backfill && backfillText(one),
     one?.dueTimes && calendarText(one.dueTimes),
+    one?.dueTimes && missingText(one.name, one.dueTimes),
     one?.runs && runsText(one.runs),
   ];
   process.stdout.write(`${terminalSafe(parts.filter(Boolean).join("\n\n"))}\n`);
@@ -51,14 +54,25 @@ function schedulesText(schedules: readonly ScheduleSummary[]): string {
     const last = lastRun === null ? "-" : `${lastRun.jobId} ${lastRun.state}`;
     const times = after === undefined ? cron : `after ${after}${schedule.isOrphaned ? " (deleted)" : ""}`;
     const names = secrets?.join(",") ?? "(missing)";
-    return [name, times, timeZone, stateText(schedule), nextText(schedule), last, success, owner, names];
+    return [
+      name,
+      times,
+      timeZone,
+      stateText(schedule) + (schedule.open ? `, ${schedule.open} missing` : ""),
+      nextText(schedule),
+      last,
+      success,
+      owner,
+      names,
+    ];
   });
   const header = ["NAME", "CRON", "TIME ZONE", "STATE", "NEXT RUN", "LAST RUN", "LAST SUCCESS", "OWNER"];
   return columns([...header, "SECRETS"], rows);
 }
 
-function policyText({ catchUp, retryForMs }: ScheduleSummary): string {
+function policyText({ period, catchUp, retryForMs }: ScheduleSummary): string {
   const parts = [
+    period && `Each run is for one ${period}.`,
     catchUp && "Every missed due time is made up.",
     retryForMs && `A failed run is tried again for ${durationText(retryForMs)}.`,
   ];
@@ -66,10 +80,12 @@ function policyText({ catchUp, retryForMs }: ScheduleSummary): string {
 }
 
 /** A schedule that follows another has no time zone of its own, so its times are in UTC. */
-function backfillText({ name, backfill, timeZone, state }: ScheduleSummary): string {
+function backfillText({ name, backfill, timeZone, state, period }: ScheduleSummary): string {
   if (backfill === undefined) return `${name} has no backfill`;
   const { runs, firstMs, lastMs } = backfill;
-  const extent = `due from ${localText(firstMs, timeZone)} to ${localText(lastMs, timeZone)} ${timeZone}`;
+  const extent = period
+    ? `for ${periodName(period, firstMs)} to ${periodName(period, lastMs)}`
+    : `due from ${localText(firstMs, timeZone)} to ${localText(lastMs, timeZone)} ${timeZone}`;
   const step =
     state === "active" ? `to cancel: fanfold schedules cancel` : "it waits for: fanfold schedules resume";
   return `${name} backfills ${counted(runs, "run")}, ${extent}; ${step} ${name}`;
@@ -105,12 +121,24 @@ function calendarText(dueTimes: NonNullable<ScheduleSummary["dueTimes"]>): strin
   ].join("\n");
 }
 
+function missingText(name: string, dueTimes: NonNullable<ScheduleSummary["dueTimes"]>): string {
+  const open = [...new Set(dueTimes.flatMap(({ isOpen, period, day }) => (isOpen ? (period ?? day) : [])))];
+  const tries = dueTimes.flatMap(({ retryMs, period, day }) =>
+    retryMs === undefined
+      ? []
+      : `${period ?? day} is tried again in ${durationText(Math.max(0, retryMs - Date.now()))}.`,
+  );
+  const more = open.length > namedMax ? ` and ${open.length - namedMax} more` : "";
+  const missing = `Missing: ${open.slice(0, namedMax).join(", ")}${more}. To load: fanfold schedules run ${name} --from ${open[0]} --to ${open.at(-1)}`;
+  return [...(open.length > 0 ? [missing] : []), ...tries.slice(0, namedMax)].join("\n");
+}
+
 function runsText(runs: readonly RunSummary[]): string {
   if (runs.length === 0) return "No runs yet.";
   const longestMs = Math.max(1, ...runs.map(({ durationMs }) => durationMs ?? 0));
   const rows = runs.map((run) => [
     run.jobId,
-    new Date(run.dueMs).toISOString().replace(/\.\d+/, ""),
+    run.period ?? new Date(run.dueMs).toISOString().replace(/\.\d+/, ""),
     runResult(run),
     ...[run.newFiles, run.rows, run.files].map((count) => (count === null ? "-" : countText(count))),
     run.durationMs === null ? "-" : durationText(run.durationMs),

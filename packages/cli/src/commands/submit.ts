@@ -23,6 +23,8 @@ export interface SubmitCommandOptions extends SubmissionOptions, ClusterOptions,
   readonly after?: string;
   readonly name?: string;
   readonly timeZone?: string;
+  readonly period?: "hour" | "day" | "month";
+  readonly waitFor?: string;
 }
 
 export async function submit(
@@ -36,11 +38,13 @@ export async function submit(
     throw new FanfoldError("USAGE", "- as an input works only with fanfold run. Specify a file.");
   if (toStdout && (options.json || options.detach))
     throw new FanfoldError("USAGE", "--out - cannot be used with --json or --detach: give --out a folder.");
-  const { cron, after, name, timeZone, out } = options;
+  const { cron, after, name, timeZone, period, waitFor, out } = options;
   const timing =
     cron === undefined ? after !== undefined && { after } : { cron, ...(after !== undefined && { after }) };
   if (!timing && (name ?? timeZone) !== undefined)
     throw new FanfoldError("USAGE", "--name and --time-zone describe a schedule: add --cron or --after.");
+  if (!timing && (period ?? waitFor) !== undefined)
+    throw new FanfoldError("USAGE", "--period and --wait-for describe a schedule: add --cron or --after.");
   if (!timing && Object.keys(policyOf(options)).length > 0)
     throw new FanfoldError("USAGE", "--catch-up and --retry-for describe a schedule: add --cron or --after.");
   if (timing) {
@@ -51,6 +55,8 @@ export async function submit(
       ...policyOf(options),
       ...(name !== undefined && { name }),
       ...(timeZone !== undefined && { timeZone }),
+      ...(period && { period }),
+      ...(waitFor !== undefined && { waitFor }),
     };
     const given = { ...submitOptions(options), ...targetOf(options), ...schedule, inputs, out };
     return printSchedule(await scheduleJob(jobFile, given), options.json);

@@ -44,8 +44,8 @@ const scheduleSummaries: Readonly<Record<ScheduleAction, string>> = {
 };
 
 const backfillOptions = [
-  option("--from <date>", "backfill: run each due time from this day on, e.g. 2027-03-01"),
-  option("--to <date>", "last day of the backfill, which is included"),
+  option("--from <date>", "backfill: run each due time or period from this one on, e.g. 2027-03-01"),
+  option("--to <date>", "last day or period of the backfill, which is included"),
   flag("--yes", "backfill even if that adds rows again, or replaces a whole output with an old day"),
 ];
 const catchUp = (): Option => option("--catch-up", "make up every missed due time, not only the latest");
@@ -136,6 +136,11 @@ export const jobVerbs: readonly Verb[] = [
         "name of the schedule, which replaces one of that name (default: the job's name)",
       ),
       option("--time-zone <zone>", "time zone of --cron, e.g. Europe/Berlin (default: UTC)"),
+      option(
+        "--period <unit>",
+        "make each run one for the last complete period, and publish that once",
+      ).choices(["hour", "day", "month"]),
+      option("--wait-for <name>", "a run is late until its folder has this file, e.g. _SUCCESS"),
       catchUp(),
       retryFor(),
     ],

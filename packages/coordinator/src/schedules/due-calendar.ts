@@ -1,13 +1,19 @@
 /** Lists the due times of a schedule with their states. */
-import { type DueTimeSummary, type JobTable, type Schedule, scheduleStateOf } from "@fanfold/scheduler";
+import {
+  type DueTimeSummary,
+  type JobTable,
+  openDueTimes,
+  type Schedule,
+  scheduleStateOf,
+} from "@fanfold/scheduler";
 import { DueTimes } from "./due-times.js";
 
 /** The most due times of one outage or pause that are listed as missed, so that they cannot crowd out the others. */
-const missedMax = 100;
+const missedMax = { times: 100, periods: 400 } as const;
 
 /** Returns the times of a schedule or, if it follows others, of the first of those; `undefined` if that one is deleted. */
 export function dueTimesOf(schedule: Schedule, table: JobTable): DueTimes | undefined {
-  if (schedule.after === undefined) return new DueTimes(schedule);
+  if (schedule.after === undefined) return new DueTimes(schedule, schedule.spec.options.period);
   const followed = table.schedules.get(schedule.after);
   return followed && dueTimesOf(followed, table);
 }
@@ -16,7 +22,10 @@ export function dueTimesOf(schedule: Schedule, table: JobTable): DueTimes | unde
 export function overdueTimes(schedule: Schedule, endMs: number): number[] {
   const { after, nextMs } = schedule;
   if (after !== undefined || nextMs === null || nextMs >= endMs) return [];
-  return new DueTimes(schedule).between(nextMs, endMs, missedMax);
+  const times = new DueTimes(schedule, schedule.spec.options.period);
+  return times
+    .between(nextMs, endMs, missedMax[times.periods ? "periods" : "times"])
+    .map((ms) => times.runOf(ms));
 }
 
 export function calendarOf(schedule: Schedule, table: JobTable, nowMs: number): DueTimeSummary[] {
@@ -35,10 +44,17 @@ export function calendarOf(schedule: Schedule, table: JobTable, nowMs: number): 
       });
   for (const { dueMs, state, jobId } of outcomes) known.set(dueMs, { state, ...(jobId && { jobId }) });
   const followed = schedule.after !== undefined && nextMs !== null ? [{ dueMs: nextMs }] : [];
-  for (const { dueMs } of [...queue, ...followed])
-    known.set(dueMs, { ...known.get(dueMs), state: "waiting" });
+  for (const { dueMs } of followed) known.set(dueMs, { ...known.get(dueMs), state: "waiting" });
+  for (const { dueMs, retry } of queue)
+    known.set(dueMs, { ...known.get(dueMs), state: "waiting", ...(retry && { retryMs: retry.atMs }) });
+  for (const dueMs of openDueTimes(schedule)) known.set(dueMs, { ...known.get(dueMs)!, isOpen: true });
   const times = dueTimesOf(schedule, table) ?? new DueTimes({ cron: "* * * * *", timeZone: "UTC" });
   return [...known]
     .sort(([a], [b]) => a - b)
-    .map(([dueMs, each]) => ({ dueMs, day: times.dayOf(dueMs), ...each }));
+    .map(([dueMs, each]) => ({
+      dueMs,
+      day: times.dayOfRun(dueMs),
+      ...(times.periods && { period: times.nameOfRun(dueMs) }),
+      ...each,
+    }));
 }

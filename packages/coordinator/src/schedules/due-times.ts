@@ -1,15 +1,19 @@
-/** Computes the due times of a cron expression in a time zone. */
+/** Computes the due times of a cron expression in a time zone. With periods, only the first time in each period is due. */
 import { FanfoldError } from "@fanfold/job";
+import type { PeriodUnit } from "@fanfold/scheduler";
 import { Cron } from "croner";
+import { Periods } from "./periods.js";
 
 export const dayMs: number = 24 * 3_600_000;
 
 export class DueTimes {
+  readonly periods: Periods | undefined;
   readonly #cron: Cron;
   readonly #days: Intl.DateTimeFormat;
 
   /** @throws `USAGE` for an invalid expression or time zone */
-  constructor({ cron, timeZone }: { readonly cron: string; readonly timeZone: string }) {
+  constructor({ cron, timeZone }: { readonly cron: string; readonly timeZone: string }, period?: PeriodUnit) {
+    this.periods = period && new Periods(period, this);
     try {
       this.#days = new Intl.DateTimeFormat("en", {
         timeZone,
@@ -42,7 +46,27 @@ export class DueTimes {
 
   /** Returns the first due time after `afterMs`; `null` if there is none. */
   next(afterMs: number): number | null {
-    return this.#cron.nextRun(new Date(afterMs))?.getTime() ?? null;
+    const cronAfter = (ms: number): number | null => this.#cron.nextRun(new Date(ms))?.getTime() ?? null;
+    const [nextMs, { periods }] = [cronAfter(afterMs), this];
+    if (nextMs === null || periods === undefined) return nextMs;
+    const own = periods.at(nextMs);
+    return cronAfter(periods.startOf(own) - 1) === nextMs ? nextMs : cronAfter(periods.endOf(own) - 1);
+  }
+
+  /** Returns what the run of a due time is recorded under: its period, or else that time. */
+  runOf(ms: number): number {
+    return this.periods?.before(ms) ?? ms;
+  }
+
+  /** Returns the day of a result of `runOf`. */
+  dayOfRun(dueMs: number): string {
+    const unit = this.periods?.unit ?? "hour";
+    return unit === "hour" ? this.dayOf(dueMs) : new Date(dueMs).toISOString().slice(0, 10);
+  }
+
+  /** Returns the period of a result of `runOf`, or else its day. */
+  nameOfRun(dueMs: number): string {
+    return this.periods?.nameOf(dueMs) ?? this.dayOf(dueMs);
   }
 
   /** Returns the due times from `fromMs` up to but without `endMs`, and at most `countMax` of them. */

@@ -6,7 +6,20 @@ import type { Notice } from "@fanfold/scheduler";
 
 export type NotifyFormat = "json" | "slack" | "discord" | "teams" | "google-chat";
 
-export function noticeBody(notice: Notice, pageUrl: string, format: NotifyFormat = "json"): object {
+/** For a schedule whose runs are each needed: the day or period of the notice's job, and those that are still missing. */
+export interface NoticeDays {
+  readonly day: string | null;
+  readonly open: readonly string[];
+}
+
+const openNamedMax = 5;
+
+export function noticeBody(
+  notice: Notice,
+  pageUrl: string,
+  format: NotifyFormat = "json",
+  days?: NoticeDays,
+): object {
   const {
     id,
     atMs,
@@ -21,12 +34,12 @@ export function noticeBody(notice: Notice, pageUrl: string, format: NotifyFormat
   const page = `${pageUrl}/#/${jobId === null ? `schedules/${schedule}` : `jobs/${jobId}`}`;
   const [event, outcome] = outcomeOf(notice);
   const sentence = (quote = ""): string =>
-    `${schedule === null ? "Job" : "Schedule"} ${quote}${schedule ?? name}${quote} ${outcome}`;
+    `${schedule === null ? "Job" : "Schedule"} ${quote}${schedule ?? name}${quote} ${outcome}${days ? daysText(days) : ""}`;
   // Outside of backticks, the underscores of a name could mean italics.
   const markup = `${sentence("`")}: ${page}`;
   switch (format) {
     case "json": {
-      const more = { ...(stopped && { reason: stopped }), ...warnings };
+      const more = { ...(stopped && { reason: stopped }), ...warnings, ...days };
       return {
         id,
         event,
@@ -49,6 +62,15 @@ export function noticeBody(notice: Notice, pageUrl: string, format: NotifyFormat
     case "teams":
       return adaptiveCard(sentence(), page);
   }
+}
+
+function daysText({ day, open }: NoticeDays): string {
+  const others = open.filter((each) => each !== day);
+  const more = others.length > openNamedMax ? ` and ${others.length - openNamedMax} more` : "";
+  const missing =
+    others.length === 0 ? [] : [`still missing: ${others.slice(0, openNamedMax).join(", ")}${more}`];
+  const parts = [...(day === null ? [] : [`run for ${day}`]), ...missing];
+  return parts.length === 0 ? "" : ` (${parts.join("; ")})`;
 }
 
 const stopTexts = {

@@ -2,11 +2,14 @@
  * Posts the job table's notices to the operator's URL, in order and at least once. Nothing waits for it: while the
  * endpoint fails, the notices stay in the table.
  */
+
 import { type Backoff, backoffMs } from "@fanfold/job";
 import type { Notice, NoticeTopic } from "@fanfold/scheduler";
+import { needsEachRun, openDueTimes } from "@fanfold/scheduler";
 import type { Clock } from "@fanfold/transport";
 import type { CommandLog, NodeLog } from "../ports.js";
-import { type NotifyFormat, noticeBody } from "./notice-body.js";
+import { dueTimesOf } from "./due-calendar.js";
+import { type NoticeDays, type NotifyFormat, noticeBody } from "./notice-body.js";
 
 const retry: Backoff = { firstMs: 1_000, maxMs: 60_000 };
 const answerTimeoutMs = 10_000;
@@ -81,7 +84,7 @@ export class Notifier {
     const posting = new AbortController();
     this.#posting = posting;
     const cancel = clock.after(answerTimeoutMs, () => posting.abort(), true);
-    const body = JSON.stringify(noticeBody(notice, pageUrl(), this.#format));
+    const body = JSON.stringify(noticeBody(notice, pageUrl(), this.#format, this.#daysOf(notice)));
     const answer = await post(url, notice.id, body, posting.signal).catch(problemOf);
     cancel();
     if (this.#posting !== posting) return;
@@ -100,6 +103,16 @@ export class Notifier {
     this.#delivered.add(notice.id);
     this.#propose([notice.id]);
     this.tick();
+  }
+
+  #daysOf({ schedule: name = "", jobId = "" }: Notice): NoticeDays | undefined {
+    const { table } = this.#with.log;
+    const schedule = table.schedules.get(name);
+    const times = schedule && needsEachRun(schedule.spec) ? dueTimesOf(schedule, table) : undefined;
+    if (times === undefined) return undefined;
+    const dueMs = table.job(jobId)?.spec.schedule?.dueMs;
+    const open = new Set(openDueTimes(schedule!).map((each) => times.nameOfRun(each)));
+    return { day: dueMs === undefined ? null : times.nameOfRun(dueMs), open: [...open] };
   }
 
   #propose(delivered: readonly string[]): void {

@@ -1,15 +1,43 @@
-/** Gives a run its due time. */
+/** Gives a run its due time or its period. */
 import { FanfoldError } from "@fanfold/job";
 import { decodeValue, encodeValue } from "@fanfold/records";
 import type { JobSpec, Schedule } from "@fanfold/scheduler";
+import type { DueTimes } from "./due-times.js";
 
 /** The parameter that holds a run's due time. The leader replaces it if the schedule's job has it. */
 export const dueTimeParam = "dueTime";
 
-export function specOfRun({ name, spec }: Schedule, dueMs: number): JobSpec {
-  const params = paramsOf(spec);
-  const due = { ...params, [dueTimeParam]: new Date(dueMs).toISOString() };
-  return { ...spec, schedule: { name, dueMs }, ...(dueTimeParam in params && { params: encodeValue(due) }) };
+/** Returns the parameters of a run. The due time of a period is its end, whenever it runs. */
+export function paramsOfRun(dueMs: number, times?: DueTimes): Record<string, string> {
+  const own = times?.periods?.paramsOf(dueMs);
+  return { [dueTimeParam]: own?.periodEnd ?? new Date(dueMs).toISOString(), ...own };
+}
+
+/** @throws `USAGE` if the schedule follows one with other periods */
+export function specOfRun({ name, spec }: Schedule, dueMs: number, times: DueTimes | undefined): JobSpec {
+  const [params, { period: unit, once, partition }] = [paramsOf(spec), spec.options];
+  if (unit !== undefined && unit !== times?.periods?.unit)
+    throw new FanfoldError(
+      "USAGE",
+      `${name} has --period ${unit}, but the schedule that it follows has not.`,
+    );
+  const own = Object.entries(paramsOfRun(dueMs, times)).filter(([key]) =>
+    key === dueTimeParam ? key in params : unit,
+  );
+  const run = {
+    ...spec,
+    ...(own.length > 0 && { params: encodeValue({ ...params, ...Object.fromEntries(own) }) }),
+  };
+  if (unit === undefined) return { ...run, schedule: { name, dueMs } };
+  const period = times!.nameOfRun(dueMs);
+  const values = Object.entries(partition ?? {}).map(([column, value]) => [column, value || period]);
+  const options = {
+    ...spec.options,
+    // The code, and with it the job's name, may be replaced. And two schedules may run one job.
+    ...(once && { once: { ...once, name, key: period } }),
+    ...(partition && { partition: Object.fromEntries(values) }),
+  };
+  return { ...run, options, schedule: { name, dueMs, period } };
 }
 
 /** @throws `PARAMS_INVALID` */

@@ -8,6 +8,10 @@ import {
   describeSchedule,
   type JobSpec,
   type NextTiming,
+  outcomeAt,
+  outputEffectsOf,
+  type PeriodUnit,
+  type QueuedDue,
   type RequestOutcome,
   readyDue,
   type Schedule,
@@ -23,8 +27,8 @@ import {
 import type { Surroundings } from "@fanfold/transport";
 import type { BundleReplicas } from "../bundles/bundle-replicas.js";
 import type { CommandLog, NodeLog } from "../ports.js";
-import { backfillTimes } from "./backfill.js";
-import { calendarOf, overdueTimes } from "./due-calendar.js";
+import { backfillTimes, isPublished } from "./backfill.js";
+import { calendarOf, dueTimesOf, overdueTimes } from "./due-calendar.js";
 import { DueTimes } from "./due-times.js";
 import { paramsOf, specOfRun } from "./run-params.js";
 import { ScheduleSecrets } from "./schedule-secrets.js";
@@ -37,6 +41,8 @@ const clockStepMsMax: number = 3 * 3_600_000;
 
 /** Runs never overlap, so one rarely starts during each of several tries. */
 const backfillTriesMax = 5;
+
+const admin: ScheduleUser = { by: "admin", isAdmin: true };
 
 export interface ScheduleUser {
   readonly by: string;
@@ -64,6 +70,9 @@ export class ScheduleService {
   readonly #waiting = new Map<string, (refusal: ErrorReport | undefined) => void>();
   /** Schedules whose run or correction is proposed, or which this coordinator cannot evaluate. */
   readonly #busy = new WeakSet<Schedule>();
+
+  /** By schedule: its latest run at the time when a commit of it was last resumed. */
+  readonly #resumedAfter = new Map<string, string | undefined>();
 
   constructor(dependencies: ScheduleServiceDependencies) {
     this.#with = dependencies;
@@ -93,8 +102,8 @@ export class ScheduleService {
     const { name, nextMs, computedMs, revision } = schedule;
     const isTimed = schedule.after === undefined;
     if (isTimed && computedMs > nowMs + clockStepMsMax) {
-      const change = { type: "rewind", nextMs: new DueTimes(schedule).next(nowMs) } as const;
-      return this.#change(name, change, { by: "admin", isAdmin: true });
+      const change = { type: "rewind", nextMs: dueTimesOf(schedule, table)!.next(nowMs) } as const;
+      return this.#change(name, change, admin);
     }
     const isDue = nextMs !== null && (!isTimed || nextMs <= nowMs);
     const dueMs = isDue ? nextMs : readyDue(schedule, nowMs)?.dueMs;
@@ -104,18 +113,37 @@ export class ScheduleService {
     if (table.schedules.isHeldBack(schedule, dueMs, table.access)) return undefined;
     const waiting = { ...schedule.spec, schedule: { name, dueMs } };
     if (table.refusalOf(waiting, updatesOutput(waiting)) !== undefined) return undefined;
+    const finishing = this.#finishCommit(schedule, nowMs);
+    if (finishing !== undefined) return finishing;
+    const times = dueTimesOf(schedule, table);
     const submit = (ms: number, run: Omit<DueRun, "revision">): Promise<unknown> =>
-      this.#with.submit({ spec: specOfRun(schedule, ms), run: { revision, ...run } });
+      this.#with.submit({ spec: specOfRun(schedule, ms, times), run: { revision, ...run } });
     if (!isDue) return submit(dueMs, { kind: "queued", nextMs });
-    if (!isTimed) return submit(dueMs, { kind: "next", nextMs: null });
-    const times = new DueTimes(schedule);
-    if (schedule.catchUp) return submit(dueMs, { kind: "next", nextMs: times.next(dueMs) });
+    if (!isTimed || times === undefined) return submit(dueMs, { kind: "next", nextMs: null });
+    if (isPublished(schedule, times.runOf(dueMs), times))
+      return this.#change(name, { type: "skip", nextMs: times.next(dueMs) }, admin);
+    if (schedule.catchUp) return submit(times.runOf(dueMs), { kind: "next", nextMs: times.next(dueMs) });
     const latestMs = times.latest(dueMs, nowMs);
-    return submit(latestMs, {
+    return submit(times.runOf(latestMs), {
       kind: "next",
       nextMs: times.next(nowMs),
       missed: overdueTimes(schedule, latestMs),
     });
+  }
+
+  /** Before each run, tries once more to finish an append that failed after its decision. Nothing else could add just its missing rows. */
+  #finishCommit(schedule: Schedule, nowMs: number): Promise<unknown> | undefined {
+    const [{ log }, { name, lastJobId }] = [this.#with, schedule];
+    if (this.#resumedAfter.get(name) === lastJobId) return undefined;
+    const job = log.table.keptJobs().find(({ id, spec, committedMs }) => {
+      if (spec.schedule?.name !== name || committedMs === null) return false;
+      const adds = spec.options.once !== undefined || outputEffectsOf(spec).includes("adds");
+      return adds && updatesOutput(spec) && outcomeAt(schedule, spec.schedule.dueMs)?.jobId === id;
+    });
+    if (job === undefined) return undefined;
+    this.#resumedAfter.set(name, lastJobId);
+    log.propose({ type: "jobResumed", jobId: job.id, atMs: nowMs, sharesOutput: true });
+    return log.confirm();
   }
 
   /** Returns all schedules, or the named one with its runs. Any coordinator can do this. @throws `SCHEDULE_UNKNOWN` */
@@ -151,7 +179,8 @@ export class ScheduleService {
     if (request.type === "setSchedule") {
       const { spec } = request;
       paramsOf(spec);
-      const timing = nextTiming(request, afterMs);
+      this.#checkPeriod(name, spec.options.period, request.after);
+      const timing = nextTiming(request, afterMs, spec.options.period, before);
       // Any other refusal is about the jobs that are running now.
       const refusal = log.table.refusalOf(spec);
       if (refusal?.code === "JOB_INVALID") throw FanfoldError.fromReport(refusal);
@@ -185,14 +214,31 @@ export class ScheduleService {
       timeZone: timeZone ?? before.timeZone,
       ...(after !== undefined && { after }),
     };
-    const old = before.spec.secrets;
+    const [old, { period }] = [before.spec.secrets, before.spec.options];
+    this.#checkPeriod(before.name, period, after);
     return {
       type: "update",
       ...(policy && { policy }),
-      ...((cron ?? timeZone ?? after) !== undefined && { timing: nextTiming(timing, afterMs) }),
+      ...((cron ?? timeZone ?? after) !== undefined && {
+        timing: nextTiming(timing, afterMs, period, before),
+      }),
       ...(secrets &&
         (old ? { secrets: await this.#secrets.merge(old, secrets), mergedWith: old.digest } : { secrets })),
     };
+  }
+
+  /** @throws `USAGE` unless the schedule's record, and the schedule that it follows, have the same periods */
+  #checkPeriod(name: string, period: PeriodUnit | undefined, after: string | undefined): void {
+    for (const other of [name, after]) {
+      const options = this.#with.log.table.schedules.get(other ?? "")?.spec.options;
+      if (options === undefined || options.period === period) continue;
+      const has = `The schedule ${other} has ${options.period ? `--period ${options.period}` : "no --period"}`;
+      const remedy =
+        other === name
+          ? `To change that, first run: fanfold schedules delete ${name}`
+          : "A follower needs the same.";
+      throw new FanfoldError("USAGE", `${has}. ${remedy}`);
+    }
   }
 
   /** A run that starts between the check and the decision changes the revision. The days are then checked again. */
@@ -221,7 +267,15 @@ export class ScheduleService {
   }
 
   async #runNow(schedule: Schedule, key: string | undefined): Promise<void> {
-    const spec = specOfRun(schedule, this.#with.surroundings.clock.nowMs());
+    const [times, nowMs] = [
+      dueTimesOf(schedule, this.#with.log.table),
+      this.#with.surroundings.clock.nowMs(),
+    ];
+    // A try that waits for the latest due time would add the rows of this run again, so this run is that try.
+    const isLatest = ({ dueMs, retry }: QueuedDue): boolean =>
+      retry !== undefined && (times?.next(dueMs) ?? 0) > nowMs;
+    const dueMs = times?.periods?.before(nowMs) ?? schedule.queue?.findLast(isLatest)?.dueMs ?? nowMs;
+    const spec = specOfRun(schedule, dueMs, times);
     const outcome = await this.#with.submit({ spec, ...(key !== undefined && { key }) });
     if (!outcome.ok) throw FanfoldError.fromReport(outcome.error);
   }
@@ -265,13 +319,28 @@ export class ScheduleService {
 }
 
 /** @throws `USAGE` */
-function nextTiming({ cron, timeZone, after }: Timing, afterMs: number): NextTiming {
+function nextTiming(
+  { cron, timeZone, after }: Timing,
+  afterMs: number,
+  period: PeriodUnit | undefined,
+  before: Schedule | undefined,
+): NextTiming {
   if (after !== undefined) return { cron: "", timeZone: "UTC", after, nextMs: null };
-  return { cron, timeZone, nextMs: new DueTimes({ cron, timeZone }).first(afterMs) };
+  const times = new DueTimes({ cron, timeZone }, period);
+  const [nextMs, { periods }] = [times.first(afterMs), times];
+  if (periods === undefined || before?.nextMs == null || before.after !== undefined)
+    return { cron, timeZone, nextMs };
+  // The new times go on with the period that the old ones would have run next.
+  const owed = Math.min(new DueTimes(before, period).runOf(before.nextMs), periods.at(afterMs));
+  return { cron, timeZone, nextMs: times.next(periods.endOf(owed) - 1) };
 }
 
 function changeOf(type: Exclude<ScheduleAction, "run">, schedule: Schedule, afterMs: number): ScheduleChange {
   if (type !== "resume") return { type };
   if (schedule.after !== undefined) return { type, nextMs: null };
-  return { type, nextMs: new DueTimes(schedule).next(afterMs), missed: overdueTimes(schedule, afterMs + 1) };
+  return {
+    type,
+    nextMs: new DueTimes(schedule, schedule.spec.options.period).next(afterMs),
+    missed: overdueTimes(schedule, afterMs + 1),
+  };
 }

@@ -238,6 +238,7 @@ const scheduleTexts = {
   delete: "was deleted",
   backfill: "was given a backfill",
   cancel: "had its backfill cancelled",
+  skip: "skipped a due time whose rows were published already",
   rewind: "was corrected for a wrong clock",
 } as const;
 

@@ -2,6 +2,9 @@
 import { type CalendarDay, type CalendarMonth, calendarMonths, type DueState } from "@fanfold/history";
 import type { DueTimeSummary } from "@fanfold/scheduler";
 import type { JSX } from "preact";
+import { timeText } from "../figures.js";
+import { post } from "../live/session.js";
+import { ActionButton } from "../parts/action-button.js";
 import { Section } from "../parts/section.js";
 import { hrefOf } from "../place.js";
 
@@ -34,6 +37,37 @@ export function ScheduleCalendar({
               {mark}
             </span>{" "}
             {state}
+          </li>
+        ))}
+      </ul>
+    </Section>
+  );
+}
+
+interface MissingProps {
+  readonly name: string;
+  readonly dueTimes: readonly DueTimeSummary[];
+  /** Absent if the user may not start runs. */
+  readonly onRun: (() => void) | undefined;
+}
+
+/** Lists the days and periods whose rows are missing, each with the time of its next try or a button that runs it. */
+export function MissingRuns({ name, dueTimes, onRun }: MissingProps): JSX.Element | null {
+  const lacking = dueTimes.filter(({ isOpen, retryMs }) => isOpen ?? retryMs);
+  const byName = new Map(lacking.map((due) => [due.period ?? due.day, due]));
+  if (byName.size === 0) return null;
+  return (
+    <Section title="Missing">
+      <ul>
+        {[...byName].map(([day, { state, retryMs }]) => (
+          <li key={day} class="toolbar">
+            {`${day}: ${retryMs === undefined ? state : `next try at ${timeText(retryMs)}`}`}
+            {onRun && (
+              <ActionButton
+                name={`Run ${day}`}
+                act={() => post(`/v1/schedules/${name}/run?from=${day}&to=${day}`).then(onRun)}
+              />
+            )}
           </li>
         ))}
       </ul>

@@ -16,9 +16,9 @@ interface RunsProps {
 const columns: readonly Column<RunSummary>[] = [
   {
     name: "Due",
-    show: ({ jobId, dueMs }) => (
+    show: ({ jobId, dueMs, period }) => (
       <a class="nowrap" href={hrefOf(["jobs", jobId])} title={jobId}>
-        {timeText(dueMs)}
+        {period ?? timeText(dueMs)}
       </a>
     ),
     sort: ({ dueMs }) => dueMs,
@@ -61,7 +61,7 @@ const slotsMin = 30;
 
 function RunChart({ runs }: RunsProps): JSX.Element {
   const longestMs = Math.max(1, ...runs.map(({ durationMs }) => durationMs!));
-  const caption = `Durations since ${timeText(runs.at(-1)!.dueMs)}, up to ${durationText(longestMs)}`;
+  const caption = `Durations since ${runs.at(-1)!.period ?? timeText(runs.at(-1)!.dueMs)}, up to ${durationText(longestMs)}`;
   return (
     <figure class="histogram run-chart">
       <figcaption>{caption}</figcaption>
@@ -82,7 +82,7 @@ function RunChart({ runs }: RunsProps): JSX.Element {
               width="0.85"
               height={height}
             >
-              <title>{`${timeText(run.dueMs)}: ${runResult(run)}, ${durationText(run.durationMs!)}`}</title>
+              <title>{`${run.period ?? timeText(run.dueMs)}: ${runResult(run)}, ${durationText(run.durationMs!)}`}</title>
             </rect>
           );
         })}

@@ -12,7 +12,7 @@ import { Badge } from "../parts/badge.js";
 import { type Column, DataTable } from "../parts/data-table.js";
 import { JsonTwin } from "../parts/json-twin.js";
 import { hrefOf } from "../place.js";
-import { ScheduleCalendar } from "./schedule-calendar.js";
+import { MissingRuns, ScheduleCalendar } from "./schedule-calendar.js";
 import { ScheduleRuns } from "./schedule-runs.js";
 
 const refreshMs = 2_000;
@@ -42,21 +42,23 @@ const columns: readonly Column<ScheduleSummary>[] = [
   },
   {
     name: "Times",
-    show: ({ cron, timeZone, after, isOrphaned }) =>
+    show: ({ cron, timeZone, after, isOrphaned, period }) =>
       after !== undefined ? (
         <>after {isOrphaned ? <span class="bad">{after} (deleted)</span> : linkTo(after)}</>
       ) : (
         <>
-          <code>{cron}</code> <div class="note">{timeZone}</div>
+          <code>{cron}</code>{" "}
+          <div class="note">{period ? `${timeZone}, a run for each ${period}` : timeZone}</div>
         </>
       ),
   },
   {
     name: "State",
-    show: ({ state, pausedBy, backfill }) => (
+    show: ({ state, pausedBy, backfill, open }) => (
       <>
         <Badge state={state} />
         {state === "paused" && <div class="note">by {pausedBy}</div>}
+        {open !== undefined && <div class="bad">{`${open} missing`}</div>}
         {backfill && <div class="note">{`backfill: ${backfill.runs} to go`}</div>}
       </>
     ),
@@ -137,6 +139,9 @@ export function Schedules({ name }: { readonly name: string | undefined }): JSX.
         <p>Followed by: {one.followers.map((each, at) => [at > 0 && ", ", linkTo(each)])}</p>
       )}
       {one?.dueTimes !== undefined && one.dueTimes.length > 0 && <ScheduleCalendar dueTimes={one.dueTimes} />}
+      {one?.dueTimes && (
+        <MissingRuns name={one.name} dueTimes={one.dueTimes} onRun={me?.mayControl ? refresh : undefined} />
+      )}
       {one?.runs && <ScheduleRuns runs={one.runs} />}
       <p class="note">
         Runs never overlap: a run that is due waits until the previous one has ended. A schedule is revoked

@@ -1,7 +1,7 @@
 /** Creates, lists and changes the schedules of a cluster. */
 import { randomUUID } from "node:crypto";
 import { rmSync } from "node:fs";
-import { DueTimes, dueTimeParam } from "@fanfold/coordinator";
+import { DueTimes, dueTimeParam, paramsOfRun } from "@fanfold/coordinator";
 import { FanfoldError, type OptionNames, shownOption, type WarningOptions } from "@fanfold/job";
 import {
   type BackfillDays,
@@ -29,6 +29,13 @@ export interface ScheduleOptions extends SubmitOptions, ClientOptions {
   readonly name?: string;
   /** The time zone of `cron`, such as `"Europe/Berlin"`. Default: UTC. */
   readonly timeZone?: string;
+  /**
+   * Makes each run one for the last hour, day or month that is complete in `timeZone`. It gets the parameters `period`, `periodStart`
+   * and `periodEnd`. An append takes each period once, and an empty value in `partition` stands for the period.
+   */
+  readonly period?: "hour" | "day" | "month";
+  /** A run fails as late until the folder of each input that depends on its period or due time has this file, such as `_SUCCESS`. */
+  readonly waitFor?: string;
   /** Makes up every due time that an outage or a long run has passed, oldest first. Default: only the latest. */
   readonly catchUp?: boolean;
   /** Tries a run that has failed and published nothing again, with growing pauses, for this long after its first start. Default: 0. */
@@ -55,7 +62,7 @@ export interface ScheduleUpdate
 
 /** The days of a backfill, as in `changeSchedule(name, "run", { ...cluster, from, to })`. */
 export interface BackfillOptions extends ClientOptions {
-  /** The first day, such as `"2027-03-01"`, in the schedule's time zone. */
+  /** The first day, such as `"2027-03-01"`, in the schedule's time zone. With periods, it may also name a month or an hour. */
   readonly from?: string;
   /** The last day, which is included. */
   readonly to?: string;
@@ -83,6 +90,8 @@ const scheduleOptions: OptionNames<ScheduleOptions & FollowerOptions> = {
   ...clientOptions,
   ...timingOptions,
   ...policyOptions,
+  period: [],
+  waitFor: [],
   name: [],
 };
 
@@ -104,14 +113,16 @@ export async function scheduleJob(
   if (timing.cron === "" && timing.after === undefined) throw new FanfoldError("USAGE", cronText);
   checkSchedule(options);
   const policy = policyIn(options);
-  const firstMs = timing.after === undefined ? new DueTimes(timing).first(Date.now()) : Date.now();
+  const times = new DueTimes({ ...timing, cron: timing.cron || "* * * * *" }, options.period);
+  const firstMs = timing.after === undefined ? times.first(Date.now()) : Date.now();
   const [target, secrets] = [targetIn(options), sealedSecretsOf(options)];
   const dir = makeTemporaryFolder("fanfold-submit-");
   try {
-    const params = { ...options.params, [dueTimeParam]: new Date(firstMs).toISOString() };
+    const params = { ...options.params, ...paramsOfRun(times.runOf(firstMs), times) };
     const own = await prepareRuns(await bundleJob(jobFile, { ...options, params }), options, {
       dir,
       firstMs,
+      times,
     });
     const { name = own.spec.name } = options;
     const before = (await listSchedules(target)).find((each) => each.name === name);
@@ -149,6 +160,17 @@ export async function scheduleJob(
         ],
         options,
       );
+    const reset = [
+      before?.catchUp && !schedule.catchUp && "--catch-up",
+      before?.retryForMs && !schedule.retryForMs && "--retry-for",
+      before &&
+        before.timeZone !== "UTC" &&
+        schedule.timeZone === "UTC" &&
+        !schedule.after &&
+        `--time-zone ${before.timeZone}`,
+    ].filter(Boolean);
+    const text = `The schedule ${name} no longer has ${reset.join(", ")}, because a submission replaces all settings.`;
+    if (reset.length > 0) warnCaller([{ code: "SETUP_PROBLEM", text }], options);
     return schedule;
   } finally {
     rmSync(dir, { recursive: true, force: true });
@@ -212,7 +234,7 @@ export async function changeSchedule(
 /** @throws `USAGE` */
 function daysIn({ from, to, yes }: BackfillOptions): BackfillDays | undefined {
   if (from === undefined && to === undefined) return undefined;
-  if ([from, to].every((day) => typeof day === "string" && /^\d{4}-\d\d-\d\d$/.test(day)))
+  if ([from, to].every((day) => typeof day === "string" && /^\d{4}-\d\d(?:-\d\d(?:T\d\d)?)?$/.test(day)))
     return { from: from!, to: to!, isConfirmed: yes === true };
   const message = `A backfill needs two dates as text, as in --from 2027-03-01 --to 2027-03-31, not ${shownOption(from)} and ${shownOption(to)}.`;
   throw new FanfoldError("USAGE", message);
@@ -270,7 +292,7 @@ function checkedTiming({ cron, timeZone, after, ...options }: GivenTiming & Warn
 
 /** @throws `USAGE` */
 function checkSchedule(options: AnyOptions): void {
-  const { name, out, force, mode, incremental, reload, once, params = {} } = options;
+  const { name, out, force, mode, incremental, reload, once, period, waitFor, params = {} } = options;
   const refusal = (message: string): FanfoldError => new FanfoldError("USAGE", message);
   if (name !== undefined) checkName(name);
   if (out === undefined) throw refusal("A schedule needs an output folder.");
@@ -280,9 +302,16 @@ function checkSchedule(options: AnyOptions): void {
     );
   if (reload !== undefined)
     throw refusal("Every run of a schedule would load the files of --reload again. Submit that job once.");
-  if (once !== undefined) throw refusal("With --once, only the first run of a schedule would write rows.");
-  if (dueTimeParam in params)
-    throw refusal(`The parameter ${dueTimeParam} cannot be set: each run gets its own.`);
+  if (once !== undefined)
+    throw refusal("With --once, only the first run of a schedule would write rows. Use --period.");
+  if (period !== undefined && !["hour", "day", "month"].includes(period))
+    throw refusal(`The period must be hour, day or month, not ${shownOption(period)}.`);
+  if (waitFor !== undefined && (typeof waitFor !== "string" || !/^(?!\.\.?$)[^/\\]+$/.test(waitFor)))
+    throw refusal(`--wait-for takes the name of a file, such as _SUCCESS, not ${shownOption(waitFor)}.`);
+  const taken = [dueTimeParam, ...(period ? ["period", "periodStart", "periodEnd"] : [])].find(
+    (each) => each in params,
+  );
+  if (taken !== undefined) throw refusal(`The parameter ${taken} cannot be set: each run gets its own.`);
 }
 
 function checkName(name: string): void {

@@ -1,9 +1,11 @@
 /** Makes the decisions about a job of chains that only the client can make: its name, its paths and its guessed readers. */
+
 import { createHash } from "node:crypto";
 import { rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { DueTimes } from "@fanfold/coordinator";
 import { withChainBinding } from "@fanfold/dataflow";
-import { describeThrown, FanfoldError, type WarningOptions, withCode } from "@fanfold/job";
+import { describeThrown, FanfoldError, type Warning, type WarningOptions, withCode } from "@fanfold/job";
 import {
   type BoundInput,
   bundleParts,
@@ -37,6 +39,8 @@ export interface BindingOptions extends WarningOptions {
   /** One of these is set for a schedule. Its `params` then have the first due time. */
   readonly cron?: string | undefined;
   readonly after?: string | undefined;
+  readonly timeZone?: string | undefined;
+  readonly period?: "hour" | "day" | "month" | undefined;
   /** The binding of a job that is resumed with changed code. */
   readonly earlierBinding?: ChainBinding | undefined;
   /** Writes a bundle that brings its packages and files, and returns the path from which it can be loaded. */
@@ -53,7 +57,7 @@ export async function withBoundChains(bundle: Code, options: BindingOptions): Pr
 
 async function bindingOf(
   bundle: Code,
-  { inputs = [], params = {}, place, cron, after, ...limits }: BindingOptions,
+  { inputs = [], params = {}, place, cron, after, timeZone = "UTC", period, ...limits }: BindingOptions,
 ): Promise<ChainBinding | undefined> {
   const text = new TextDecoder().decode(bundle.code);
   // Other jobs are not loaded here, because their top level would run once more. A CommonJS job has all of Fanfold's exports.
@@ -64,6 +68,7 @@ async function bindingOf(
   const isSchedule = (cron ?? after) !== undefined;
   // This warning explains why a path from the command line is not found.
   warnCaller(withCode("OUTER_STATE", scriptWarnings(text, true)), limits);
+  if (!isSchedule) warnCaller(misspelledParams(exported, Object(params), bundleParts(text).users), limits);
   const ofFiles = [...chains.inputs].flatMap(([name, { type }]) => (type === "files" ? name : []));
   const isNamed = typeof inputs === "object" && !Array.isArray(inputs);
   const given = new Map(
@@ -78,11 +83,33 @@ async function bindingOf(
   const bound: BoundInput[] = [];
   for (const [index, [name, input]] of [...chains.inputs].entries()) {
     const named = fileList(given.get(name) ?? []);
-    const earlier = isSchedule && named.length === 0 ? earlierPaths(exported, params, index) : [];
+    const earlier =
+      isSchedule && named.length === 0
+        ? earlierPaths(exported, params, index, new DueTimes({ cron: "* * * * *", timeZone }, period))
+        : [];
     bound.push({ name, ...(await boundInput(input, { given: named, earlier }, limits)) });
   }
   const name = chains.nameOr(basename(bundle.jobFile));
   return { name, params, inputs: bound, ...(isSchedule && { base: process.cwd() }) };
+}
+
+/** Gives advice if the code never names a given parameter, and reads one that is not given. */
+function misspelledParams(exported: unknown, params: object, code: string): Warning[] {
+  const unread = Object.keys(params).filter((name) => !code.includes(name));
+  if (unread.length === 0 || typeof exported !== "function") return [];
+  const missing = new Set<string>();
+  const get = (target: object, name: string | symbol): unknown => {
+    if (typeof name === "string" && !(name in target) && code.includes(name)) missing.add(name);
+    return Reflect.get(target, name);
+  };
+  try {
+    exportedChains(exported, new Proxy(params, { get }));
+  } catch {
+    // A proxy cannot be cloned, for example.
+    return [];
+  }
+  const text = `The job does not use the parameter ${unread.join(", ")}, but reads ${[...missing].join(", ")}, which is not given.`;
+  return missing.size === 0 ? [] : [{ code: "SETUP_PROBLEM", text }];
 }
 
 async function chainsOf(

@@ -1,5 +1,5 @@
 /** Finds files from which to guess the reader of a schedule, because those of its first due time rarely exist yet. */
-import { dueTimeParam } from "@fanfold/coordinator";
+import { type DueTimes, dueTimeParam, paramsOfRun } from "@fanfold/coordinator";
 import { FanfoldError, withoutQuery } from "@fanfold/job";
 import { exportedChains } from "@fanfold/planner";
 import { resolveLocation } from "@fanfold/stores";
@@ -12,14 +12,19 @@ const dayMs: number = 24 * hourMs;
 const triesMax = 100;
 
 /** Yields the paths of one input for earlier times, latest first: each hour of two days, and then each day of a year. */
-export function* earlierPaths(exported: unknown, params: unknown, input: number): Generator<Paths> {
+export function* earlierPaths(
+  exported: unknown,
+  params: unknown,
+  input: number,
+  times: DueTimes,
+): Generator<Paths> {
   const firstMs = Date.parse(Object(params)[dueTimeParam]);
   // Whole days keep the time of day, which a path may contain.
   const startMs = firstMs - Math.max(0, Math.floor((firstMs - Date.now()) / dayMs)) * dayMs;
   for (let agoMs = 0; agoMs <= 400 * dayMs; agoMs += agoMs < 2 * dayMs ? hourMs : dayMs) {
     const paths = pathsAt(
       exported,
-      { ...Object(params), [dueTimeParam]: new Date(startMs - agoMs).toISOString() },
+      { ...Object(params), ...paramsOfRun(times.runOf(startMs - agoMs), times) },
       input,
     );
     if (paths !== undefined) yield paths;

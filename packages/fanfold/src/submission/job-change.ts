@@ -200,7 +200,12 @@ function warnOfKept(
 function readersOf({ reader, sources }: JobSpec): readonly unknown[] {
   const readers = sources?.map((source) => source.reader) ?? [reader];
   // These marks come from the way in which the job is run, and not from the code.
-  return readers.map((each) => ({ ...each, skipsBadFiles: undefined, followsDueTime: undefined }));
+  return readers.map((each) => ({
+    ...each,
+    skipsBadFiles: undefined,
+    followsDueTime: undefined,
+    waitsFor: undefined,
+  }));
 }
 
 async function stagesThatStay({ spec, load }: FailedJob, next: Changed): Promise<ReadonlySet<number>> {

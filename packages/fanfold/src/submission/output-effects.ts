@@ -1,9 +1,12 @@
 /** Finds what a run does to its outputs, so that a cluster can tell which retries and backfills are harmless. */
 import type { Compiled } from "@fanfold/dataflow";
 import { extensionOf, isMergeOutput, type OutputOptions, type WriterSpec } from "@fanfold/job";
-import type { OutputEffect } from "@fanfold/scheduler";
+import type { OutputEffect, SpecOptions } from "@fanfold/scheduler";
 
-export function outputEffectsIn({ job, pipeline, sinks }: Compiled, options: OutputOptions): OutputEffect[] {
+export function outputEffectsIn(
+  { job, pipeline, sinks }: Compiled,
+  options: OutputOptions,
+): Pick<SpecOptions, "outputEffects" | "dependsOnOrder"> {
   const outputs = pipeline?.outputs.filter(
     ({ name, sink }) => sink === undefined && !isMergeOutput(name),
   ) ?? [
@@ -16,11 +19,19 @@ export function outputEffectsIn({ job, pipeline, sinks }: Compiled, options: Out
     ...outputs.flatMap(({ writer, isWrittenByCalls }): OutputEffect[] =>
       isWrittenByCalls ? ["adds", "writesEarly"] : effectsOfFiles(writer, options),
     ),
-    ...Object.values(sinks).map((sink) => (extensionOf(sink)?.replacesAll ? "replacesAll" : "adds")),
+    ...Object.values(sinks).flatMap((sink): OutputEffect[] => {
+      const { replacesAll, isKeyed } = extensionOf(sink) ?? {};
+      return replacesAll ? ["replacesAll"] : isKeyed || options.partition ? [] : ["adds"];
+    }),
   ]);
-  // A load takes each file once, whatever its due time.
-  if (options.loading !== undefined && !effects.has("writesEarly")) effects.delete("adds");
-  return [...effects];
+  // A load takes each file or key once, whatever its due time.
+  if ((options.loading ?? options.once) !== undefined && !effects.has("writesEarly")) effects.delete("adds");
+  const merges = [
+    ...outputs.flatMap(({ writer }) => writer?.table?.upsert ?? []),
+    ...Object.values(sinks).flatMap((sink) => (extensionOf(sink)?.isKeyed ? extensionOf(sink)!.upsert! : [])),
+  ];
+  const dependsOnOrder = merges.some(({ newer }) => newer === undefined);
+  return { outputEffects: [...effects], ...(dependsOnOrder && { dependsOnOrder }) };
 }
 
 function effectsOfFiles(writer: WriterSpec | undefined, { mode }: OutputOptions): OutputEffect[] {

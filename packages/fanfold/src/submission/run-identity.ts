@@ -30,7 +30,9 @@ export function identityOf(code: Compiled, given: Given): Pick<OutputOptions, "o
   if (code.pipeline?.outputs.some(({ isWrittenByCalls }) => isWrittenByCalls))
     throw usage(`${flag} cannot be used with writeBatches(), which writes before the commit.`);
   if (given.loading !== undefined)
-    throw usage(`${flag} cannot be used with newFiles(), which already loads each file once.`);
+    throw usage(
+      `A key, partition or period cannot be used with newFiles(), which already loads each file once.`,
+    );
   const old = Object.entries(code.sinks).find(
     ([, sink]) => extensionOf(sink) && !extensionOf(sink)!.knowsRuns,
   );

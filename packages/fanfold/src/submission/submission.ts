@@ -183,7 +183,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
       ...cachePart(code.pipeline, options, place),
       ...output,
       collectRecords: place.collectRecords,
-      ...(place.isRepeated && { outputEffects: outputEffectsIn(code, output) }),
+      ...(place.isRepeated && outputEffectsIn(code, output)),
       ...(code.job !== undefined && keepsNumbers(code.job) ? { keepsNumbers: true } : {}),
     },
     params: encodeValue(params),

@@ -261,6 +261,8 @@ interface InFolders {
   readonly skipsBadFiles?: true;
   /** Set in the spec of a schedule, if the paths or `only` of the input are made from the due time. */
   readonly followsDueTime?: true;
+  /** With `followsDueTime`: the file without which the input's folder is late. */
+  readonly waitsFor?: string;
   /** Set by a guess, if the listing must leave out documentation such as a README. */
   readonly omitsDocs?: true;
   /** Set if `from()` has guessed the reader. */

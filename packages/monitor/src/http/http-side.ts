@@ -5,7 +5,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Caller, JobVerb } from "@fanfold/coordinator";
 import { FanfoldError } from "@fanfold/job";
-import type { DaemonLogView, ScheduleAction } from "@fanfold/protocol";
+import type { BackfillDays, DaemonLogView, ScheduleAction } from "@fanfold/protocol";
 import type { ScheduleSummary } from "@fanfold/scheduler";
 import type { Peer, RateLimit, TlsIdentity } from "@fanfold/transport";
 import { type AccessControlOptions, originOf } from "./access-control.js";
@@ -47,7 +47,12 @@ export interface HttpSideDependencies extends ViewSources, ProfileSources {
     caller: Caller,
   ): Promise<{ readonly jobId: string; readonly isNew: boolean }>;
   drainWorker(nameOrId: string, caller: Caller): readonly string[];
-  changeSchedule(name: string, action: ScheduleAction, caller: Caller): Promise<ScheduleSummary | undefined>;
+  changeSchedule(
+    name: string,
+    action: ScheduleAction,
+    caller: Caller,
+    backfill?: BackfillDays,
+  ): Promise<ScheduleSummary | undefined>;
   answered(route: string, status: number): void;
   log(): DaemonLogView;
   workerUrl(workerId: string): string | undefined;
@@ -130,10 +135,12 @@ export class HttpSide {
       case "resume":
       case "retry":
       case "drain":
-      case "changeSchedule":
+      case "changeSchedule": {
+        const backfill = found.route.path.endsWith("/run") ? backfillIn(query) : undefined;
         query.refuseOthers();
-        answerJson(response, 200, await this.#change(found, this.#callerOf(request)));
+        answerJson(response, 200, await this.#change(found, this.#callerOf(request), backfill));
         return;
+      }
       case "profile":
         await this.#dependencies.confirm();
         answerJson(response, 200, await profileJob(found.params["job"] ?? "", query, this.#dependencies));
@@ -147,7 +154,11 @@ export class HttpSide {
     }
   }
 
-  async #change({ route, params }: FoundRoute, caller: Caller): Promise<object | undefined> {
+  async #change(
+    { route, params }: FoundRoute,
+    caller: Caller,
+    backfill?: BackfillDays,
+  ): Promise<object | undefined> {
     const { job = "", worker = "", schedule = "" } = params;
     if (route.name === "drain") return { workerIds: this.#dependencies.drainWorker(worker, caller) };
     if (route.name !== "changeSchedule")
@@ -156,6 +167,7 @@ export class HttpSide {
       schedule,
       route.path.split("/").at(-1) as ScheduleAction,
       caller,
+      backfill,
     );
   }
 
@@ -251,4 +263,10 @@ export class HttpSide {
     const lastId = request.headers["last-event-id"];
     this.#dependencies.streams.open(response, jobId, typeof lastId === "string" ? lastId : undefined);
   }
+}
+
+function backfillIn(query: Query): BackfillDays | undefined {
+  const [from, to] = [query.text("from"), query.text("to")];
+  if (!from && !to) return undefined;
+  return { from: from || to!, to: to || from!, isConfirmed: query.text("yes") === "true" };
 }

@@ -99,6 +99,14 @@ export const metrics: readonly Metric[] = [
   metric(
     "Jobs",
     "gauge",
+    "schedule_open_due_times",
+    "short",
+    "Failed and missed periods or due times of each schedule whose rows are still missing.",
+    ["schedule"],
+  ),
+  metric(
+    "Jobs",
+    "gauge",
     "notifications_pending",
     "short",
     "Notifications that `--notify-url` has not accepted yet.",

@@ -76,12 +76,19 @@ function jobSamples({ jobs, counts, cluster }: MetricsSources): Sample[] {
   ];
 }
 
-function scheduleSamples({ name: schedule, lastSuccessMs, createdMs, nextMs }: ScheduleSummary): Sample[] {
+function scheduleSamples({
+  name: schedule,
+  lastSuccessMs,
+  createdMs,
+  nextMs,
+  open = 0,
+}: ScheduleSummary): Sample[] {
   const labels = { schedule };
   return [
     // The time of its creation lets one alert cover a schedule that has never succeeded.
     { name: "schedule_last_success_time_seconds", labels, value: (lastSuccessMs ?? createdMs) / 1_000 },
     ...(nextMs === null ? [] : [{ name: "schedule_next_due_time_seconds", labels, value: nextMs / 1_000 }]),
+    { name: "schedule_open_due_times", labels, value: open },
   ];
 }
 

@@ -14,7 +14,13 @@ import {
   withCode,
 } from "@fanfold/job";
 import { codeOf } from "../effects/job-code.js";
-import { originOf, type PipelineSteps, type PlanWarning, type StepOutput } from "../pipeline-steps.js";
+import {
+  chainSources,
+  originOf,
+  type PipelineSteps,
+  type PlanWarning,
+  type StepOutput,
+} from "../pipeline-steps.js";
 import { StepMistake, shown } from "../schema.js";
 import { needsOf } from "../steps/known-steps.js";
 import { mergePhases } from "../steps/merge.js";
@@ -39,7 +45,11 @@ export function stepsOfPipeline(
   params: unknown,
   options: BuildOptions = {},
 ): PipelineSteps {
-  const sources = Object.entries(pipeline.inputs).map(([name, { reader }]) => ({ name, reader }));
+  const ofRun = chainSources.get(pipeline.plan)?.(params) ?? [];
+  const sources = Object.entries(pipeline.inputs).map(([name, { reader }], n) => ({
+    name,
+    reader: ofRun[n] ?? reader,
+  }));
   const code = codeOf(pipeline);
   const list = new StepList({ name: pipeline.name, sources, code }, options);
   const inputs = Object.fromEntries(

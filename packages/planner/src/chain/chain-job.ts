@@ -5,6 +5,7 @@ import {
   engineFeatures,
   FanfoldError,
   hashOf,
+  type InputSpec,
   loggedReader,
   type PlanTools,
   type ReaderSpec,
@@ -14,7 +15,7 @@ import {
   warningOf,
 } from "@fanfold/job";
 import { refuseRun } from "../builder/planned.js";
-import { chainExports } from "../pipeline-steps.js";
+import { chainExports, chainSources } from "../pipeline-steps.js";
 import { Chain, type ChainInput, type ChainRunner, chainFrom, chainLoop, withOwnChecks } from "./chain.js";
 import { ChainPipeline } from "./chain-pipeline.js";
 
@@ -102,6 +103,13 @@ export function pipelineOfChains(exported: unknown, binding: ChainBinding): AnyP
     return chains.plan(handles, tools);
   };
   chainExports.set(plan, exported);
+  // The log has only the name of a source, so its query may follow the due time.
+  const sourcesOf = ({ inputs: all }: ChainPipeline): (InputSpec | undefined)[] =>
+    [...all.values()].map((input) =>
+      input.type !== "rows" && input.format?.reader.kind === "source" ? input.format.reader : undefined,
+    );
+  if (base !== undefined && sourcesOf(first).some(Boolean))
+    chainSources.set(plan, (own) => sourcesOf(exportedChains(exported, own)!));
   return checkPipeline({ name, inputs: Object.fromEntries(readers), plan });
 }
 

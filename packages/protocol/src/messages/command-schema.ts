@@ -44,7 +44,7 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
       s.record<DueRun>({
         revision: s.name,
         nextMs: s.orNull(s.whole),
-        kind: s.optional(s.oneOf(["next", "queued"])),
+        kind: s.optional(s.oneOf(["next", "queued", "byHand"])),
         missed: s.optional(s.list(s.whole)),
       }),
     ),

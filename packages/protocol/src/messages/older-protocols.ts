@@ -100,6 +100,7 @@ const dispensable: readonly string[] = [
   "keepsRows",
   "origin",
   "outputEffects",
+  "dependsOnOrder",
 ];
 
 /** Returns a message as a client of one of the `olderProtocols` understands it; `undefined` if there is nothing to tell. */

@@ -17,7 +17,7 @@ export const scheduleActions = ["pause", "resume", "run", "delete", "cancel"] as
 /** `run` starts a run now, in addition to those that are due. `cancel` ends a backfill. */
 export type ScheduleAction = (typeof scheduleActions)[number];
 
-/** The days of a backfill, such as `2027-03-01`. Both are included. */
+/** The days of a backfill, such as `2027-03-01`, or the names of periods. Both are included. */
 export interface BackfillDays {
   readonly from: string;
   readonly to: string;
@@ -113,6 +113,7 @@ const runSummary = s.record<RunSummary>({
   jobId: s.name,
   state: jobState,
   dueMs: s.whole,
+  period: s.optional(s.name),
   durationMs: s.orNull(s.amount),
   newFiles: s.orNull(s.whole),
   rows: s.amount,
@@ -127,6 +128,9 @@ const runSummary = s.record<RunSummary>({
 const dueTimeSummary = s.record<DueTimeSummary>({
   dueMs: s.whole,
   day: s.name,
+  period: s.optional(s.name),
+  retryMs: s.optional(s.whole),
+  isOpen: s.optional(s.literalTrue),
   state: s.oneOf(["succeeded", "failed", "missed", "waiting", "running"]),
   jobId: s.optional(s.name),
 });
@@ -142,6 +146,8 @@ const scheduleSummary = s.record<ScheduleSummary>({
   backfill: s.optional(
     s.record<NonNullable<ScheduleSummary["backfill"]>>({ runs: s.whole, firstMs: s.whole, lastMs: s.whole }),
   ),
+  period: s.optional(s.oneOf(["hour", "day", "month"])),
+  open: s.optional(s.whole),
   catchUp: s.optional(s.literalTrue),
   retryForMs: s.optional(s.whole),
   job: s.name,
@@ -183,8 +189,8 @@ export const scheduleChange: s.SchemaOf<ScheduleChange> = s.variant<ScheduleChan
     revision: s.name,
     key: s.text,
   }),
-  s.record<Change<"resume" | "rewind">>({
-    type: s.oneOf(["resume", "rewind"]),
+  s.record<Change<"resume" | "rewind" | "skip">>({
+    type: s.oneOf(["resume", "rewind", "skip"]),
     nextMs: s.orNull(s.whole),
     missed: s.optional(s.list(s.whole)),
   }),

@@ -342,6 +342,8 @@ export const specOptions: SchemaOf<SpecOptions> = record<SpecOptions>({
   memoryBytes: whole,
   keepsNumbers: optional(flag),
   outputEffects: optional(list(oneOf(["replacesAll", "adds", "writesEarly"]))),
+  dependsOnOrder: optional(literalTrue),
+  period: optional(oneOf(["hour", "day", "month"])),
   unsentVariables: optional(list(text)),
   listedFiles: optional(list(name, 16)),
   combinedInputs: optional(list(whole, readsMax)),
@@ -361,7 +363,11 @@ const plan = record<Plan>({
 
 const parts = optional(list(digest, 4_096));
 export const secretsRef: SchemaOf<SecretsRef> = record<SecretsRef>({ digest, key });
-export const scheduledRun: SchemaOf<ScheduledRun> = record<ScheduledRun>({ name, dueMs: whole });
+export const scheduledRun: SchemaOf<ScheduledRun> = record<ScheduledRun>({
+  name,
+  dueMs: whole,
+  period: optional(name),
+});
 
 export const jobChange: SchemaOf<JobChange> = record<JobChange>({
   bundle: digest,

@@ -28,7 +28,8 @@ export class Requests {
     this.#outbox = outbox;
   }
 
-  submit({ requestId, jobId, key, spec, run }: Submit, atMs: number): void {
+  submit({ requestId, jobId, key, spec, run: due }: Submit, atMs: number): void {
+    const run = due ?? (spec.schedule && ({ kind: "byHand", revision: jobId, nextMs: null } as const));
     const known = key === undefined ? undefined : this.#table.jobOfKey(key);
     if (known !== undefined) {
       this.#reply([requestId], this.#accepted(known.id, false));

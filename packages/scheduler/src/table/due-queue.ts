@@ -31,9 +31,12 @@ export interface DueOutcome {
   readonly jobId?: string;
   /** Set if any run of this due time may have changed an output. */
   readonly hasPublished?: true;
+  /** Set for the due time that a run by hand has made of its start. */
+  readonly isByHand?: true;
 }
 
 export interface DueState extends RunPolicy {
+  readonly spec?: JobSpec;
   /** Oldest first. */
   readonly queue?: readonly QueuedDue[];
   /** The latest recorded run, until it ends. */
@@ -107,7 +110,34 @@ export function withStarted<S extends DueState>(state: S, run: Run, isQueued: bo
   return { ...withRunning(state, run), current: { ...due, jobId: run.id, isQueued, untilMs } };
 }
 
-/** Notes a run that a user has retried or resumed. A waiting try of its due time would repeat its rows. */
+/** Records a run that a user has started. It takes the place of a waiting try of its due time, and gets no tries otherwise. */
+export function withStartedByHand<S extends DueState>(state: S, run: Run): S {
+  const { dueMs, period } = run.spec.schedule!;
+  const due = state.queue?.find((each) => each.dueMs === dueMs);
+  const isQueued = (period ?? due ?? outcomeAt(state, dueMs)) !== undefined;
+  const marked = isQueued ? state : withOutcomes(state, [{ dueMs, state: "running", isByHand: true }]);
+  const current = { ...due, dueMs, jobId: run.id, isQueued, untilMs: due?.retry?.untilMs ?? 0 };
+  return { ...withRunning(marked, run), current };
+}
+
+/** Whether no later run makes up for a run of this job, because each has its own input and its own place in the output. */
+export function needsEachRun(spec: JobSpec): boolean {
+  const follows = spec.sources?.some(({ reader }) => "followsDueTime" in reader) === true;
+  return (follows || spec.options.period !== undefined) && !replacesAll(spec);
+}
+
+/** Returns the due times that have failed or were missed, and whose rows are still lacking, oldest first. */
+export function openDueTimes({ spec, outcomes = [], queue = [] }: DueState): number[] {
+  if (spec === undefined || !needsEachRun(spec)) return [];
+  const waiting = new Set(queue.map(({ dueMs }) => dueMs));
+  return outcomes.flatMap((each) => (isLacking(each) && !waiting.has(each.dueMs) ? each.dueMs : []));
+}
+
+function isLacking({ state, isByHand }: DueOutcome): boolean {
+  return (state === "failed" || state === "missed") && !isByHand;
+}
+
+/** Notes a run that a user has resumed, or has retried under a leader before 0.10.0. A waiting try of its due time would repeat its rows. */
 export function withRestarted<S extends DueState>(state: S, run: Run): S {
   const { dueMs } = run.spec.schedule!;
   return outcomeAt(state, dueMs) === undefined ? state : withRunning(state, run);
@@ -174,6 +204,10 @@ export function outcomeAt({ outcomes }: DueState, dueMs: number): DueOutcome | u
 function withOutcomes<S extends DueState>(state: S, added: readonly DueOutcome[]): S {
   if (added.length === 0) return state;
   const all = merged(state.outcomes, added);
+  // The outputs know which periods they have, but only this list knows those that they lack.
+  for (let at = 0; state.spec?.options.period && all.length > dueOutcomesMax && at < all.length - 1; )
+    if (all[at]!.state === "succeeded") all.splice(at, 1);
+    else at += 1;
   const dropped = all.splice(0, Math.max(0, all.length - dueOutcomesMax));
   const lastMs = dropped.findLast((each) => each.hasPublished || each.state === "running")?.dueMs;
   const unrecordedUntilMs = Math.max(state.unrecordedUntilMs ?? 0, lastMs ?? 0);

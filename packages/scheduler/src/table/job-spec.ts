@@ -37,8 +37,13 @@ export interface SecretsRef {
 export interface ScheduledRun {
   /** The schedule's name. */
   readonly name: string;
+  /** For a period, this is its name read as a time in UTC. */
   readonly dueMs: number;
+  /** The name of the run's period, such as `2027-03-01`. */
+  readonly period?: string;
 }
+
+export type PeriodUnit = "hour" | "day" | "month";
 
 export interface JobSpec {
   /** The name in the job's definition, for display. */
@@ -100,6 +105,10 @@ export interface SpecOptions extends JobOptions, OutputOptions {
   readonly keepsNumbers?: boolean;
   /** Set for a schedule's job. Clients before 0.9.0 leave it out; see `outputEffectsOf`. */
   readonly outputEffects?: readonly OutputEffect[];
+  /** Set for a schedule's job if the run of an old due time can undo the changes of a later one, as an upsert without `newer` does. */
+  readonly dependsOnOrder?: true;
+  /** Set if each run of the schedule is for a period. In the schedule's own spec, an empty key or partition value stands for it. */
+  readonly period?: PeriodUnit;
   /** Set if an input is `files()`, whose files any task may read. It lists the schemes for which all tasks need credentials. */
   readonly listedFiles?: readonly string[];
   /** The environment variables that the job reads, and that its client had but did not send. */

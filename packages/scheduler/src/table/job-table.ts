@@ -380,8 +380,7 @@ export class JobTable {
       ? { code: "JOB_INVALID", message: `not a job id: ${requestedJobId.slice(0, 100)}` }
       : run !== undefined && !this.#schedules.admits(spec, run, this.#access)
         ? { code: "SCHEDULE_UNKNOWN", message: "the schedule has changed" }
-        : ((run ? undefined : this.#schedules.retryRefusal(spec)) ??
-          this.refusalOf(spec, command.sharesOutput));
+        : (this.#schedules.repeatRefusal(spec, run) ?? this.refusalOf(spec, command.sharesOutput));
     if (error !== undefined) {
       events.push({ type: "jobRefused", requestedJobId, error });
       return;
@@ -403,7 +402,8 @@ export class JobTable {
       (job) => job.spec.schedule?.name === schedule?.name && job.committedMs === null,
     );
     const isRepeated = kind === "queued" && runs.at(-1)?.spec.schedule?.dueMs === schedule!.dueMs;
-    for (const job of isRepeated ? runs : runs.slice(0, -1)) job.release(events);
+    const same = runs.filter((job) => job.spec.schedule!.dueMs === schedule!.dueMs);
+    for (const job of kind === "byHand" ? same : isRepeated ? runs : runs.slice(0, -1)) job.release(events);
   }
 
   /** Returns the reason why a job with this spec cannot be accepted now, if there is one. See `JobSubmitted.sharesOutput`. */

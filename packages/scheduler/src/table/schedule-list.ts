@@ -24,6 +24,7 @@ import {
   withQueued,
   withRestarted,
   withStarted,
+  withStartedByHand,
 } from "./due-queue.js";
 import { type JobSpec, outputEffectsOf, type SecretsRef } from "./job-spec.js";
 import { plainBytes } from "./plain-checksum.js";
@@ -83,9 +84,12 @@ export type ScheduleChange =
       readonly revision: string;
       readonly key: string;
     }
-  /** `resume` skips the due times before `nextMs`, which are `missed`. `rewind` corrects a time that a wrong clock has caused. */
+  /**
+   * `resume` skips the due times before `nextMs`, which are `missed`. `rewind` corrects a time that a wrong clock has caused. `skip`
+   * passes a due time whose rows are published already.
+   */
   | {
-      readonly type: "resume" | "rewind";
+      readonly type: "resume" | "rewind" | "skip";
       readonly nextMs: number | null;
       readonly missed?: readonly number[];
     };
@@ -107,8 +111,8 @@ export interface ScheduleChanged {
 export interface DueRun {
   readonly revision: string;
   readonly nextMs: number | null;
-  /** Whether the due time is the schedule's next one, or from its queue. Leaders before 0.9.0 leave it out. */
-  readonly kind?: "next" | "queued";
+  /** Whether the due time is the schedule's next one, from its queue, or chosen by a user. Leaders before 0.9.0 leave it out. */
+  readonly kind?: "next" | "queued" | "byHand";
   /** The due times that this run has skipped. */
   readonly missed?: readonly number[];
 }
@@ -207,6 +211,9 @@ export class ScheduleList {
         this.#byName.set(name, change.missed ? withMissed(withRecord(resumed), change.missed) : resumed);
         break;
       }
+      case "skip":
+        this.#byName.set(name, { ...before!, revision, nextMs: change.nextMs, computedMs: atMs });
+        break;
       case "rewind": {
         const { lastDueMs: _wrong, ...rest } = before!;
         this.#byName.set(name, { ...rest, revision, nextMs: change.nextMs, computedMs: atMs });
@@ -294,6 +301,7 @@ export class ScheduleList {
   /** Returns whether the run of a due time may still start. */
   admits(spec: JobSpec, { revision, kind }: DueRun, access: AccessList): boolean {
     const schedule = this.#of(spec);
+    if (kind === "byHand") return true;
     if (schedule?.revision !== revision || scheduleStateOf(schedule, access) !== "active") return false;
     if (kind !== undefined && this.isHeldBack(schedule, spec.schedule!.dueMs, access)) return false;
     return kind !== "queued" || schedule.queue?.some(({ dueMs }) => dueMs === spec.schedule!.dueMs) === true;
@@ -314,11 +322,13 @@ export class ScheduleList {
     );
   }
 
-  /** Refuses a user's retry of a due time that has succeeded. With automatic tries, the user may not know that. */
-  retryRefusal(spec: JobSpec): ErrorReport | undefined {
+  /** Refuses a user's run of a due time whose rows are added already. Leaders before 0.10.0 give no `run`, and refused less. */
+  repeatRefusal(spec: JobSpec, run: DueRun | undefined): ErrorReport | undefined {
     const schedule = this.#of(spec);
-    const outcome = schedule?.retryForMs ? outcomeAt(schedule, spec.schedule!.dueMs) : undefined;
-    if (outcome?.state !== "succeeded" || !outputEffectsOf(spec).includes("adds")) return undefined;
+    const isChecked = run === undefined ? schedule?.retryForMs : run.kind === "byHand";
+    const outcome = isChecked && schedule ? outcomeAt(schedule, spec.schedule!.dueMs) : undefined;
+    const isAdded = run === undefined ? outcome?.state === "succeeded" : outcome?.hasPublished;
+    if (!outcome || !isAdded || !outputEffectsOf(spec).includes("adds")) return undefined;
     const message = `Job ${outcome.jobId} has already added the rows of this due time. To add them again, use: fanfold schedules run ${schedule!.name} --from DATE --to DATE --yes`;
     return { code: "USAGE", message };
   }
@@ -328,6 +338,14 @@ export class ScheduleList {
     const before = this.#of(job.spec);
     if (before === undefined) return;
     const { id, spec, submittedMs } = job;
+    if (run?.kind === "byHand") {
+      this.#byName.set(before.name, {
+        ...withStartedByHand(withRecord(before), job),
+        revision: id,
+        lastJobId: id,
+      });
+      return;
+    }
     const due = run?.kind !== "queued" &&
       run && { nextMs: run.nextMs, computedMs: submittedMs, lastDueMs: spec.schedule!.dueMs };
     const recorded =
@@ -378,7 +396,7 @@ function following(follower: Schedule, { current, catchUp }: Schedule, { id, spe
   // Only a backfill, which the user has confirmed, may leave an output with an older due time than it had.
   if (isLate && replacesAll(follower.spec))
     return { ...follower, nextMs: Math.max(follower.nextMs ?? 0, follower.lastDueMs!) };
-  const getsEach = own?.isQueued || catchUp || follower.catchUp;
+  const getsEach = own?.isQueued || catchUp || follower.catchUp || follower.spec.options.period;
   if (getsEach && hasRoomFor(follower, [dueMs]))
     return withQueued(follower, [
       {

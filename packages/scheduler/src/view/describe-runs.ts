@@ -15,6 +15,8 @@ export interface RunSummary {
   readonly jobId: string;
   readonly state: ShownJobState;
   readonly dueMs: number;
+  /** The name of its period, if the schedule has periods. */
+  readonly period?: string;
   /** `null` until the run has ended. */
   readonly durationMs: number | null;
   /** The number of files that `newFiles()` has chosen; `null` without it. */
@@ -49,11 +51,13 @@ function describeRun(job: JobRecord): RunSummary {
     skippedRecords,
     skippedFiles = 0,
   } = describeJob(job);
+  const { dueMs, period } = job.spec.schedule!;
   const data = outputs.filter(({ name }) => !name.startsWith("_skipped/"));
   return {
     jobId: job.id,
     state,
-    dueMs: job.spec.schedule!.dueMs,
+    dueMs,
+    ...(period && { period }),
     durationMs: times.finishedMs === null ? null : times.finishedMs - times.submittedMs,
     newFiles: load?.files ?? null,
     rows: data.reduce((sum, { records }) => sum + records, 0),

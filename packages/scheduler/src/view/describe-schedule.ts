@@ -1,4 +1,6 @@
 /** A schedule's summary: plain data for `fanfold schedules`, the web page and metrics. */
+import { openDueTimes } from "../table/due-queue.js";
+import type { PeriodUnit } from "../table/job-spec.js";
 import type { JobTable } from "../table/job-table.js";
 import { type Schedule, scheduleStateOf } from "../table/schedule-list.js";
 import { shownState } from "./describe-job.js";
@@ -12,6 +14,12 @@ export interface DueTimeSummary {
   readonly day: string;
   /** A due time is `missed` if it was skipped, and `waiting` until its run or its next try starts. A cancelled run counts as `failed`. */
   readonly state: "succeeded" | "failed" | "missed" | "waiting" | "running";
+  /** The name of its period, if the schedule has periods. `day` is then the first day of that. */
+  readonly period?: string;
+  /** The time of its next try, while it waits for one. */
+  readonly retryMs?: number;
+  /** Set if its rows are missing, and no run is planned for it. */
+  readonly isOpen?: true;
   /** Its latest run, which may have left the history. */
   readonly jobId?: string;
 }
@@ -36,6 +44,10 @@ export interface ScheduleSummary {
   readonly dueTimes?: readonly DueTimeSummary[];
   /** The runs of backfills that have not ended, with their first and last due times; absent if there are none. */
   readonly backfill?: { readonly runs: number; readonly firstMs: number; readonly lastMs: number };
+  /** Set if each run is for one such period. */
+  readonly period?: PeriodUnit;
+  /** The number of failed and missed due times that no later run makes up for; absent if there are none. */
+  readonly open?: number;
   readonly catchUp?: true;
   readonly retryForMs?: number;
   /** The name in the job's definition. */
@@ -62,6 +74,7 @@ export function describeSchedule(schedule: Schedule, table: JobTable): ScheduleS
   const filled = [...queue, ...(current ? [current] : [])].flatMap(({ isBackfill, dueMs }) =>
     isBackfill ? dueMs : [],
   );
+  const [open, { period }] = [openDueTimes(schedule).length, spec.options];
   return {
     name,
     cron,
@@ -72,6 +85,8 @@ export function describeSchedule(schedule: Schedule, table: JobTable): ScheduleS
     ...(filled.length > 0 && {
       backfill: { runs: new Set(filled).size, firstMs: Math.min(...filled), lastMs: Math.max(...filled) },
     }),
+    ...(period && { period }),
+    ...(open > 0 && { open }),
     ...(catchUp && { catchUp }),
     ...(retryForMs ? { retryForMs } : {}),
     job: spec.name,

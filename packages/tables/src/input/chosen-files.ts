@@ -4,6 +4,7 @@ import { folderChoice, folderMayMatch, folderNulls, folderValues } from "@fanfol
 import { FanfoldError, type ReaderSpec, type ScanRequest, withoutQuery } from "@fanfold/job";
 import type { ListOptions, PlannedFile } from "./file-finder.js";
 import { listInputFiles } from "./input-files.js";
+import { hasMarker, lateError } from "./late-inputs.js";
 
 export async function chosenFiles(
   {
@@ -13,7 +14,10 @@ export async function chosenFiles(
   }: { readonly inputs: readonly string[]; readonly reader: ReaderSpec } & Pick<ScanRequest, "where">,
   options: ListOptions,
 ): Promise<PlannedFile[]> {
-  const { folders } = reader;
+  const { folders, waitsFor } = reader;
+  // The marker comes first, because the listing of a folder that is still being filled lacks files.
+  for (const input of waitsFor === undefined ? [] : inputs)
+    if (!(await hasMarker(input, waitsFor!))) throw lateError(input, waitsFor!);
   const isInOnly = folders?.only && folderChoice(folders, (name) => folderNulls(reader, name));
   // The search tests some files as if they were folders, so test each by its own path too.
   const list = async (isChosen: ListOptions["isChosen"]): Promise<PlannedFile[]> =>
@@ -35,7 +39,11 @@ export async function chosenFiles(
     const first = (await list(isInOnly)).find(({ bytes }) => bytes > 0);
     if (first !== undefined) return [first];
   }
-  const files = await list(isInOnly);
+  let files = await list(isInOnly);
+  if (isInOnly === undefined && files.length === 0 && reader.followsDueTime && waitsFor === undefined) {
+    for (const input of inputs) if (!(await hasMarker(input, "_SUCCESS"))) throw lateError(input, "files");
+    files = await list(isInOnly);
+  }
   // The folder may be late, and an empty result would replace the last one.
   if (isInOnly !== undefined && files.length === 0 && reader.followsDueTime)
     throw new FanfoldError(
