@@ -40,7 +40,8 @@ const descriptions: Readonly<Record<RouteName, string>> = {
     "Submits a failed or cancelled job again, and returns the new `jobId`. A repeated request returns the same id.",
   schedules: "The schedules.",
   schedule: "One schedule, with its runs.",
-  changeSchedule: "The same as this subcommand of `fanfold schedules`.",
+  changeSchedule:
+    "The same as this subcommand of `fanfold schedules`. `run` takes `from`, `to` and `yes=true`.",
   drain: "Lets a worker finish its tasks and leave.",
 };
 

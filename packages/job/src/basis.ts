@@ -15,7 +15,7 @@ export interface Basis {
 }
 
 /** Tells whether two runs write the same rows. */
-export interface Origin {
+interface Origin {
   readonly asked: string;
   readonly found?: string;
 }

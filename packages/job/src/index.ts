@@ -62,7 +62,6 @@ export {
   loadOutcome,
   mergeOutputOf,
   needsAnotherRun,
-  type Origin,
   type TableBasis,
 } from "./basis.js";
 export {
@@ -301,7 +300,6 @@ export {
   type ValueEmitted,
 } from "./mappers.js";
 export {
-  folderOptionsOf,
   idleLoadWarnings,
   isUpdate,
   keyTakenWarning,
@@ -310,7 +308,6 @@ export {
   type OutputTable,
   outputModes,
   outputOptionsOf,
-  runOfSinks,
 } from "./output-options.js";
 export {
   type Partitioner,

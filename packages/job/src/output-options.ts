@@ -1,7 +1,6 @@
 import type { Basis } from "./basis.js";
 import type { WriterSpec } from "./formats/format.js";
 import type { SkippedInput } from "./formats/skipped-input.js";
-import type { SinkTransaction } from "./transactional-sink.js";
 import type { Warning } from "./warning-list.js";
 
 /** How a job changes an existing output: it adds its files, or replaces the partitions that it writes and keeps the others. */
@@ -60,20 +59,6 @@ export function outputOptionsOf(options: OutputOptions): OutputOptions {
     ...(partition && { partition }),
     ...(basis && { basis }),
   };
-}
-
-/** Returns the options for the output folder, which gets no key if it only stages the rows of sinks. */
-export function folderOptionsOf(options: OutputOptions): OutputOptions {
-  const { once, ...others } = outputOptionsOf(options);
-  return once?.knownBy === "folder" ? { ...others, once } : others;
-}
-
-/** Returns the fields of a `SinkTransaction` that say which run it belongs to. */
-export function runOfSinks(
-  jobName: string,
-  { once, partition }: { readonly [Name in "once" | "partition"]?: OutputOptions[Name] | undefined },
-): Pick<SinkTransaction, "jobName" | "once" | "partition"> {
-  return { jobName: once?.name ?? jobName, ...(once && { once: once.key }), ...(partition && { partition }) };
 }
 
 /** Returns the advice for an output that takes no rows, because it has got the run's key meanwhile or in an earlier try. */

@@ -58,7 +58,7 @@ const columns: readonly Column<ScheduleSummary>[] = [
       <>
         <Badge state={state} />
         {state === "paused" && <div class="note">by {pausedBy}</div>}
-        {open !== undefined && <div class="bad">{`${open} missing`}</div>}
+        {open !== undefined && <div class="bad nowrap">{`${open} missing`}</div>}
         {backfill && <div class="note">{`backfill: ${backfill.runs} to go`}</div>}
       </>
     ),

@@ -23,16 +23,11 @@ import {
   type OutputOptions,
   outputModes,
   type Plan,
-  type Reader,
   settingName,
   shownOption,
-  type TextDecoding,
   textsOf,
-  type Warned,
   type Warning,
   WarningList,
-  type Writer,
-  warningsOfPart,
   withCode,
   withFlags,
 } from "@fanfold/job";
@@ -60,6 +55,7 @@ import { type GivenRecords, onlyRecords, type RecordInputs, recordInputsOf } fro
 import { withMappedStacks } from "./mapped-stacks.js";
 import { outputEffectsIn } from "./output-effects.js";
 import { loadingOf, outputTablesOf } from "./output-tables.js";
+import { warningsOf } from "./part-warnings.js";
 import { pipelinePart, scanOfInput } from "./pipeline-spec.js";
 import { identityOf } from "./run-identity.js";
 import type { SecretOptions } from "./secret-options.js";
@@ -384,29 +380,6 @@ function jobPart(
 export function keepsFilesWhole({ input: { reader }, map, setup, teardown }: AnyJob): boolean {
   const hasState = (setup ?? teardown) !== undefined && mapperSpecOf(map) === undefined;
   return hasState && reader.kind === "csv" && reader.isMultiline;
-}
-
-/** Collects the warnings of the job's readers, writers, sinks and other parts. */
-function warningsOf(job: AnyJob): readonly string[] {
-  const { input, output, outputs = {}, sinks = {}, partitioner } = job;
-  const ranges = typeof partitioner === "object" ? [partitioner] : [];
-  const written = [output, ...Object.values(outputs)];
-  const parts: readonly (Warned | undefined)[] = [
-    input,
-    ...written,
-    ...ranges,
-    job.reduce as Warned | undefined,
-    ...(Object.values(sinks) as Warned[]),
-  ];
-  return [...parts.flatMap(warningsOfPart), ...written.flatMap(unusedEncoding)];
-}
-
-/** Warns if a format that is used for writing has an encoding, which applies only to reading. */
-function unusedEncoding(writer: (Writer & Partial<Reader<unknown>>) | undefined): readonly string[] {
-  const { kind, encoding = "utf-8" } = (writer?.reader ?? {}) as Partial<TextDecoding> & { kind?: string };
-  if (encoding === "auto" || new TextDecoder(encoding).encoding === "utf-8") return [];
-  const advice = kind === "csv" ? "; for a spreadsheet, use csv({ spreadsheet: true })" : "";
-  return [`${kind}: encoding applies only to reading: the output is written in UTF-8${advice}.`];
 }
 
 /** Returns the separate folders and the sinks of named outputs. @throws `USAGE` */

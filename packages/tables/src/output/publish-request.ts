@@ -1,4 +1,4 @@
-import type { Origin, OutputMode, OutputOptions, OutputTable, Warn } from "@fanfold/job";
+import type { Basis, OutputMode, OutputOptions, OutputTable, Warn } from "@fanfold/job";
 import type { Manifest } from "@fanfold/stores";
 import { isInStore } from "@fanfold/stores";
 
@@ -44,7 +44,7 @@ export interface PublishRequest {
   readonly loading?: OutputOptions["loading"] | undefined;
   readonly once?: OutputOptions["once"] | undefined;
   readonly partition?: OutputOptions["partition"] | undefined;
-  readonly origin?: Origin | undefined;
+  readonly origin?: Basis["origin"] | undefined;
   readonly basis?: OutputOptions["basis"] | undefined;
   /** Set if an update stands for a whole output, because tables share the folder: there must be no earlier one, unless `force` replaces it. */
   readonly isWhole?: boolean;

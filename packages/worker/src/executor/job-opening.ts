@@ -2,6 +2,7 @@
  * Runs a job's setup code in a separate process before the first task: sinks check that they can accept the
  * output, and sources list their splits. This is called opening the job. A run of a schedule gets its inputs in the same way.
  */
+
 import { readFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { type Compiled, compileAccepted } from "@fanfold/dataflow";
@@ -12,7 +13,6 @@ import {
   FanfoldError,
   isPipeline,
   type OutputOptions,
-  runOfSinks,
   type SinkState,
   type SourceFileContext,
   type Split,
@@ -25,6 +25,7 @@ import type { JobSource } from "@fanfold/scheduler";
 import { attachedReader } from "@fanfold/stores";
 import { type SourceFiles, splitsOfSource, writeSourceFile } from "@fanfold/tables";
 import type { Disk } from "../disk/disk-calls.js";
+import { runOfSinks } from "../run-options.js";
 import { loadDefinition, resolveParams } from "./load-job.js";
 import { inputsOfRun, type RunInputs } from "./run-inputs.js";
 import { sourcesOf } from "./sink-step.js";

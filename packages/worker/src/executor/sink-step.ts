@@ -2,6 +2,7 @@
  * Runs one commit step of a custom sink in a separate process, because user code never runs in the daemon.
  * The process ends with the step, so a sink that leaks or hangs affects nothing else.
  */
+
 import { rm } from "node:fs/promises";
 import { type Compiled, compileAccepted, timeUnitsOf } from "@fanfold/dataflow";
 import { readRecords } from "@fanfold/formats";
@@ -15,7 +16,6 @@ import {
   type LoadingTransaction,
   mergeCounters,
   type OutputOptions,
-  runOfSinks,
   type SinkTransaction,
   type SkippedInput,
   sinkWarner,
@@ -31,6 +31,7 @@ import type { PublicationStep } from "@fanfold/scheduler";
 import type { localValues } from "@fanfold/tables";
 import { pause, systemSurroundings } from "@fanfold/transport";
 import type { JobFolders } from "../job-folders.js";
+import { runOfSinks } from "../run-options.js";
 import { loadDefinition, resolveParams } from "./load-job.js";
 import {
   inUserProcess,

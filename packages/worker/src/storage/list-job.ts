@@ -1,6 +1,7 @@
 /** The steps before a job's first task. Workers, scripts and other engines share them, so that all have the same rules. */
+
 import { createHash } from "node:crypto";
-import { type Basis, folderOptionsOf, type OutputOptions, type Split, type Warn } from "@fanfold/job";
+import type { Basis, OutputOptions, Split, Warn } from "@fanfold/job";
 import type { WorkerOrder } from "@fanfold/protocol";
 import {
   checkDestination,
@@ -10,6 +11,7 @@ import {
   withStagedSources,
 } from "@fanfold/tables";
 import type { Opened } from "../executor/job-opening.js";
+import { folderOptionsOf } from "../run-options.js";
 import { outsOf } from "./storage-view.js";
 
 type ListOrder = Extract<WorkerOrder, { type: "listInputs" }>;

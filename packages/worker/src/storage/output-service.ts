@@ -1,16 +1,10 @@
 /**
  * Lists a job's inputs and publishes its outputs. Workers do this because they have access to the storage.
  */
+
 import { createHash } from "node:crypto";
 import { join } from "node:path";
-import {
-  FanfoldError,
-  folderOptionsOf,
-  isMergeOutput,
-  keyTakenWarning,
-  type Warn,
-  warnJob,
-} from "@fanfold/job";
+import { FanfoldError, isMergeOutput, keyTakenWarning, type Warn, warnJob } from "@fanfold/job";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import { placeholderOf, skippedOutputName, twinOf } from "@fanfold/records";
 import type { ManifestSummary, PublicationWinner } from "@fanfold/scheduler";
@@ -25,6 +19,7 @@ import {
   preparePublication,
   recordsFileOf,
 } from "@fanfold/tables";
+import { folderOptionsOf } from "../run-options.js";
 import { listInputs } from "./list-inputs.js";
 import { checkStorage } from "./storage-view.js";
 

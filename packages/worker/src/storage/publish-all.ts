@@ -5,14 +5,7 @@
  */
 
 import { join } from "node:path";
-import {
-  type ErrorReport,
-  FanfoldError,
-  isPipelinePlan,
-  outputOptionsOf,
-  runOfSinks,
-  type Warn,
-} from "@fanfold/job";
+import { type ErrorReport, FanfoldError, isPipelinePlan, outputOptionsOf, type Warn } from "@fanfold/job";
 import {
   commitError,
   foldersOf,
@@ -32,6 +25,7 @@ import {
 import { localValues } from "@fanfold/tables";
 import { pause, systemSurroundings } from "@fanfold/transport";
 import { runSinkStep, type SinkCode } from "../executor/sink-step.js";
+import { runOfSinks } from "../run-options.js";
 import { publishOutput } from "./output-service.js";
 
 export interface Publication {
