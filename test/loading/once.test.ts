@@ -90,7 +90,7 @@ describe.skipIf(!hasReaders).each(["files", "delta"] as const)("an output of %s"
     const replace = (count: number) =>
       save(rowsOf(1, [...Array(count).keys()]), { mode: "replace-partitions", onWarning() {} });
     await replace(100);
-    expect((await replace(60)).warnings).toEqual([]);
+    expect(await replace(60)).toMatchObject({ warnings: [], counters: { "replaced rows": 100 } });
     expect((await replace(1)).warnings).toEqual([
       expect.stringMatching(/day=2026-03-01.* had 60 rows, .* with 1\./),
     ]);

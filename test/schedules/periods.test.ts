@@ -116,6 +116,9 @@ it("without a period, a backfill fills its holes, and a retry does not add a day
   expect((await run("retry", jobId!)).stderr).toContain("has already added the rows");
   expect((await backfill("2026-03-01", "2026-03-03")).stderr).toContain("add --yes");
   expect(await ids()).toEqual([1, 2]);
+  expect((await run("schedules", "daily")).stdout).toContain(
+    `started by a backfill; read ${at("logs/2026-03-02")}`,
+  );
 });
 
 it("a source is made for each run, and an old upsert needs a confirmation", async () => {

@@ -7,7 +7,7 @@ export function runResult({ state, skippedFiles, checks }: RunSummary): RunSumma
   return state === "succeeded" && hasWarned ? "warned" : state;
 }
 
-/** Returns one text for each check, skipped file, error and warning. They contain users' text. */
+/** Returns one text for the run's origin, and for each check, skipped file, error and warning. They contain users' text. */
 export function runNotes({
   state,
   checks,
@@ -15,9 +15,15 @@ export function runNotes({
   skippedPaths,
   skippedRecords,
   messages,
+  trigger,
+  inputs,
 }: RunSummary): string[] {
   const unnamed = skippedFiles - skippedPaths.length;
+  const origin = [trigger && `started by a ${trigger}`, inputs && `read ${inputs.join(", ")}`].filter(
+    Boolean,
+  );
   return [
+    ...(origin.length > 0 ? [origin.join("; ")] : []),
     ...checks.map((check) => checkText(check, state === "succeeded")),
     ...skippedPaths.map((path) => `skipped ${path}`),
     ...(unnamed > 0 ? [`skipped ${counted(skippedFiles, "file")} in all`] : []),

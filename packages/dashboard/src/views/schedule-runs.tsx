@@ -29,7 +29,7 @@ const columns: readonly Column<RunSummary>[] = [
   figureColumn("Rows out", ({ rows }) => rows),
   figureColumn("Files out", ({ files }) => files),
   {
-    name: "Checks and problems",
+    name: "Notes",
     show: (run) => <div class="run-notes">{runNotes(run).join("\n") || "–"}</div>,
   },
 ];

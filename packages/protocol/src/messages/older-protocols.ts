@@ -101,6 +101,7 @@ const dispensable: readonly string[] = [
   "origin",
   "outputEffects",
   "dependsOnOrder",
+  "trigger",
 ];
 
 /** Returns a message as a client of one of the `olderProtocols` understands it; `undefined` if there is nothing to tell. */

@@ -114,6 +114,8 @@ const runSummary = s.record<RunSummary>({
   state: jobState,
   dueMs: s.whole,
   period: s.optional(s.name),
+  trigger: s.optional(s.oneOf(["backfill", "retry", "user"])),
+  inputs: s.optional(s.list(s.text)),
   durationMs: s.orNull(s.amount),
   newFiles: s.orNull(s.whole),
   rows: s.amount,

@@ -367,6 +367,7 @@ export const scheduledRun: SchemaOf<ScheduledRun> = record<ScheduledRun>({
   name,
   dueMs: whole,
   period: optional(name),
+  trigger: optional(oneOf(["backfill", "retry", "user"])),
 });
 
 export const jobChange: SchemaOf<JobChange> = record<JobChange>({

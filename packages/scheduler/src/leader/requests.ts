@@ -40,11 +40,19 @@ export class Requests {
       type: "jobSubmitted",
       jobId,
       atMs,
-      spec,
+      spec: this.#withTrigger(spec, run),
       ...(key === undefined ? {} : { key }),
       ...(run && { run }),
       ...sharing(spec),
     });
+  }
+
+  #withTrigger(spec: JobSpec, run: Submit["run"]): JobSpec {
+    if (spec.schedule === undefined) return spec;
+    const { name, dueMs } = spec.schedule;
+    const due = this.#table.schedules.get(name)?.queue?.find((each) => each.dueMs === dueMs);
+    const trigger = run?.kind === "byHand" ? "user" : due?.retry ? "retry" : due?.isBackfill && "backfill";
+    return trigger ? { ...spec, schedule: { ...spec.schedule, trigger } } : spec;
   }
 
   control(control: Control, atMs: number): void {

@@ -1,4 +1,5 @@
 /** The runs of a schedule: plain data for `fanfold schedules NAME` and the schedule's page. */
+import { withoutQuery } from "@fanfold/job";
 import { noticeTextMax } from "../limits.js";
 import { type CheckResult, checkResults } from "../table/check-results.js";
 import type { JobRecord } from "../table/job-record.js";
@@ -17,11 +18,15 @@ export interface RunSummary {
   readonly dueMs: number;
   /** The name of its period, if the schedule has periods. */
   readonly period?: string;
+  /** What has started it, if that was not its due time or the schedule that it follows. */
+  readonly trigger?: "backfill" | "retry" | "user";
+  /** The first five of the paths that were made for this run, once they are listed. */
+  readonly inputs?: readonly string[];
   /** `null` until the run has ended. */
   readonly durationMs: number | null;
   /** The number of files that `newFiles()` has chosen; `null` without it. */
   readonly newFiles: number | null;
-  /** The rows that the run has published. */
+  /** The rows that the run has published, also to sinks. */
   readonly rows: number;
   /** The files that the run has published. */
   readonly files: number;
@@ -51,16 +56,24 @@ function describeRun(job: JobRecord): RunSummary {
     skippedRecords,
     skippedFiles = 0,
   } = describeJob(job);
-  const { dueMs, period } = job.spec.schedule!;
+  const { dueMs, period, trigger } = job.spec.schedule!;
+  const bound = job.spec.bindsInputs === undefined ? (job.spec.sources ?? []) : [];
+  const inputs = bound
+    .flatMap((source) => ("followsDueTime" in source.reader ? source.inputs : []))
+    .slice(0, 5);
+  const ofSinks =
+    state === "succeeded" ? job.stages.map(({ metrics }) => metrics.get("sinkRecords") ?? 0) : [];
   const data = outputs.filter(({ name }) => !name.startsWith("_skipped/"));
   return {
     jobId: job.id,
     state,
     dueMs,
     ...(period && { period }),
+    ...(trigger && { trigger }),
+    ...(inputs.length > 0 && { inputs: inputs.map((path) => withoutQuery(path)) }),
     durationMs: times.finishedMs === null ? null : times.finishedMs - times.submittedMs,
     newFiles: load?.files ?? null,
-    rows: data.reduce((sum, { records }) => sum + records, 0),
+    rows: [...data.map(({ records }) => records), ...ofSinks].reduce((sum, rows) => sum + rows, 0),
     files: data.reduce((sum, { count = 1 }) => sum + count, 0),
     skippedRecords,
     skippedFiles,

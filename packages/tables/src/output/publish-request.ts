@@ -73,6 +73,8 @@ export interface PublishRequest {
   readonly warn?: Warn | undefined;
   /** Called, perhaps repeatedly, for each output that takes no rows because another run has loaded the same files or key. */
   readonly onAlreadyLoaded?: ((output: string) => void) | undefined;
+  /** Called, perhaps repeatedly, with the number of earlier rows that `replace-partitions` removes from a table or folder. */
+  readonly onReplaced?: ((place: string, rows: number) => void) | undefined;
   readonly fanfoldVersion: string;
   /**
    * The creation time of the output, in ISO 8601. It must be the same in every retry, so that the manifest is

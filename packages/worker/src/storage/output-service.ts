@@ -34,7 +34,7 @@ type PublishOrder = Extract<WorkerOrder, { type: "publishOutput" }> & {
   readonly hasSteps?: boolean;
 };
 
-interface PublishHooks extends Pick<PublishRequest, "onAlreadyLoaded"> {
+interface PublishHooks extends Pick<PublishRequest, "onAlreadyLoaded" | "onReplaced"> {
   readonly warn?: Warn;
   readonly afterStep?: AfterStep | undefined;
 }
@@ -56,8 +56,18 @@ export async function publishOutput(
 ): Promise<WorkerToCoordinator> {
   const { jobId, step, participant } = order;
   const answer = { type: "outputPublished" as const, jobId, step, participant };
+  const replaced = new Map<string, number>();
+  const onReplaced = (place: string, rows: number): void => void replaced.set(place, rows);
+  // A table that another run has loaded meanwhile loses no rows to this one.
+  const onAlreadyLoaded = (output: string): void => {
+    replaced.delete(output === "part" ? order.out! : `${order.out}/${output}`);
+    hooks.onAlreadyLoaded?.(output);
+  };
   try {
-    return { ...answer, manifest: await publishFiles(order, recordsDir, hooks) };
+    const manifest = await publishFiles(order, recordsDir, { ...hooks, onReplaced, onAlreadyLoaded });
+    const rows =
+      order.mode === "replace-partitions" ? [...replaced.values()].reduce((sum, each) => sum + each, 0) : 0;
+    return { ...answer, manifest, ...(rows > 0 && { counters: { "replaced rows": rows } }) };
   } catch (error) {
     return { ...answer, error: FanfoldError.from(error, "OUTPUT_UNWRITABLE").toReport() };
   }
@@ -66,7 +76,7 @@ export async function publishOutput(
 async function publishFiles(
   order: PublishOrder,
   recordsDir: string,
-  { warn = warnJob, afterStep, onAlreadyLoaded }: PublishHooks,
+  { warn = warnJob, afterStep, onAlreadyLoaded, onReplaced }: PublishHooks,
 ): Promise<ManifestSummary> {
   const { out, jobId, step, collectRecords } = order;
   const held = await heldFilesOf(publicationOf(order, out ?? "", recordsDir));
@@ -85,7 +95,12 @@ async function publishFiles(
     onAlreadyLoaded?.(output);
   };
   const manifest = await act(
-    { ...publicationOf({ ...order, winners }, out, recordsDir), warn, onAlreadyLoaded: onSkipped },
+    {
+      ...publicationOf({ ...order, winners }, out, recordsDir),
+      warn,
+      onAlreadyLoaded: onSkipped,
+      onReplaced,
+    },
     afterStep,
   );
   const files = manifest.files.map((file) => {

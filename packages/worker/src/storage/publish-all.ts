@@ -159,6 +159,7 @@ async function perform(
   const answer = await publishOutput(order, "", { warn, onAlreadyLoaded: publication.onAlreadyLoaded });
   if (answer.type !== "outputPublished") return [];
   if (answer.error !== undefined) throw FanfoldError.fromReport(answer.error);
+  Object.assign(counters, answer.counters);
   return answer.manifest?.files ?? [];
 }
 

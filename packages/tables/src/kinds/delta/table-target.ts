@@ -232,7 +232,7 @@ export class TableTarget {
   actions(
     snapshot: Snapshot,
     { added, removed: rewritten }: Record<"added" | "removed", readonly AddAction[]>,
-    { jobId, jobName, fanfoldVersion }: PublishRequest,
+    { jobId, jobName, fanfoldVersion, onReplaced }: PublishRequest,
   ): readonly Action[] {
     const [timestamp, partitionColumns] = [Date.now(), this.partitions.map(({ name }) => name)];
     const isNew = snapshot.version < 0;
@@ -248,6 +248,10 @@ export class TableTarget {
       createdTime: timestamp,
     };
     const removed = isNew ? [] : [...rewritten, ...this.#replaced(snapshot, added)];
+    onReplaced?.(
+      this.root,
+      removed.reduce((sum, file) => sum + rowsOf(file), 0),
+    );
     const { basis, once, force } = this.#destination;
     const mark = once ? 1 : basis?.load?.to;
     // A transaction cannot be removed, so version 0 stands for a forgotten key.
@@ -313,8 +317,7 @@ export class TableTarget {
     ] as const)
       for (const file of columns.length === 0 ? [] : each) {
         const folder = columns.map(({ name, stored }) => `${name}=${file.partitionValues[stored]}`).join("/");
-        const count = Number(/"numRecords":\s*(\d+)/.exec(file.stats ?? "")?.[1] ?? 0);
-        rows.add(partitionOf(when === "after" ? file : adjust(file)), folder, when, count);
+        rows.add(partitionOf(when === "after" ? file : adjust(file)), folder, when, rowsOf(file));
       }
     for (const warning of rows.advice(this.root)) warn?.(warning);
     return replaced;
@@ -364,6 +367,12 @@ export class TableTarget {
       details: { path: this.root },
     });
   }
+}
+
+/** Returns 0 for a file without statistics. */
+function rowsOf({ stats, deletionVector }: AddAction): number {
+  const [, count] = /"numRecords":\s*(\d+)/.exec(stats ?? "") ?? [];
+  return count === undefined ? 0 : Number(count) - Number(deletionVector?.cardinality ?? 0);
 }
 
 function problemOf(fields: readonly ColumnSpec[], partitions: readonly ColumnSpec[]): string | undefined {

@@ -50,6 +50,8 @@ export class TableChange {
   readonly #layouts = new Map<string, Set<string>>();
   /** The id of an interrupted job that has already appended the same files as this one. */
   repeated: string | undefined;
+  /** The number of earlier rows that are removed. */
+  replacedRows = 0;
   readonly #rows = new PartitionRows();
   #once: Manifest["once"];
   #hasOwnNames = false;
@@ -286,6 +288,7 @@ export class TableChange {
     let stale: string | undefined;
     for await (const file of this.#oldFiles()) {
       this.#hasPartitions ||= isValueFolder(file.name);
+      if (this.#isReplaced(file)) this.replacedRows += file.records;
       if (!this.#isReplaced(file)) {
         this.#checkLayout(file.name);
         const table = tableOf(file.name);

@@ -184,6 +184,7 @@ export class TableUpdate {
     );
     await this.#afterStep("commit the update");
     for (const warning of change.warnings) warn?.(warning);
+    this.#request.onReplaced?.(site.out, change.replacedRows);
     return observer.look("manifest");
   }
 
