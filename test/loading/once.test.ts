@@ -104,11 +104,27 @@ it.each<[SaveOptions, RegExp]>([
   [{ mode: "append", partition: { day: "x" } }, /needs mode: "replace-partitions"/],
   [stated({ id: 1 }), /not partitioned by id/],
   [stated({}), /columns with values/],
+  [{ ...stated({ day: "2026-03-01" }), skipBadFiles: 1 }, /may skip bad files/],
   [stated({ day: "yesterday" }), /"yesterday", which is not of type date/],
 ])("%j is refused before the work", async (options, message) => {
   const rows = from(rowsOf(1, [1])).filter(() => expect.unreachable());
   await expect(rows.save(join(tempFolder(), "out"), writers.delta, options)).rejects.toThrow(message);
 });
+
+it.each([{ mode: "append" }, stated({ shop: 1 })] as const)(
+  "with %j, a new output catches up with a key that the others have",
+  async (how) => {
+    const out = join(tempFolder(), "out");
+    const save = async (id: number, ...names: string[]) => {
+      const outputs = names.map((name) => [name, from(rowsOf(1, [id])).write(writers.files)]);
+      return (await saveAll(out, Object.fromEntries(outputs), { ...keyed("k"), ...how })).rows;
+    };
+    expect([await save(1, "a"), await save(2, "a", "b"), await save(3, "b", "a")]).toEqual([1, 1, 0]);
+    const idsOf = async (name: string) =>
+      (await from<{ id: number }>(join(out, name)).toArray()).map(({ id }) => id);
+    expect([await idsOf("a"), await idsOf("b")]).toEqual([[1], [2]]);
+  },
+);
 
 it("a custom sink gets the key, and is not called once the folder has it", async () => {
   const [out, seen] = [join(tempFolder(), "out"), [] as unknown[]];
@@ -127,7 +143,7 @@ it("keys are found at the end of a manifest that is longer than its head", async
   const save = (key: string) => from(rowsOf(1, [1])).save(out, writers.files, keyed(key));
   await save("first");
   const manifest = JSON.parse(readFileSync(join(out, "_SUCCESS"), "utf8"));
-  manifest.once.load.unshift(...Array.from({ length: 90_000 }, (_, n) => `hour ${n}`));
+  manifest.once["load/"].unshift(...Array.from({ length: 90_000 }, (_, n) => `hour ${n}`));
   writeFileSync(join(out, "_SUCCESS"), JSON.stringify(manifest, undefined, 2));
   const rows = [];
   for (const key of ["second", "first", "second", "hour 7"]) rows.push((await save(key)).rows);

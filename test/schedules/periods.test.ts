@@ -34,7 +34,7 @@ async function submit(job: string, flags: string[]): Promise<void> {
   ({ url } = await startCoordinator(at("c")));
   await startWorker("w", url, at("w"), ["--slots", "1"]);
   const { stderr } = await run("submit", "job.mjs", "--out", "out", "--name", "daily", ...flags);
-  expect(stderr).toBe("");
+  expect(stderr).toMatch(flags.includes("--period") ? /^warning.* start no run for \d+-03-03.*\n$/ : /^$/);
 }
 
 /** The tests backfill the days of an earlier year. */

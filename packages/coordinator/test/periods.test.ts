@@ -177,7 +177,8 @@ it("each day is published once or shown as open, however runs start and the time
             await cluster.service.request({ type: "updateSchedule", name: "load", cron: step.cron }, ann);
           if (step.do === "replace")
             await cluster.set("load", { cron: step.cron, policy }, `load-${cluster.runs}`);
-          if (step.do === "run") await cluster.run();
+          if (step.do === "run")
+            await cluster.run().catch((error) => expect(error.message).toContain("already published"));
           if (step.do === "retry" && cluster.failed.length > 0)
             cluster.submit({ spec: cluster.failed.shift()! });
           if (step.do === "elect") cluster.changeLeader();
@@ -211,6 +212,20 @@ it("each day is published once or shown as open, however runs start and the time
     ),
     { numRuns: 40 },
   );
+});
+
+it("a schedule with a new output has no periods yet", async () => {
+  const cluster = new Cluster("2026-03-27T09:00Z");
+  const range = { from: "2026-03-01", to: "2026-03-02", isConfirmed: false };
+  await cluster.set("load", { cron: "30 2 * * *" });
+  await cluster.run(range);
+  await cluster.settle();
+  expect((await cluster.run({ ...range, to: "2026-03-03" }))[0]).toMatchObject({ leftOut: 2 });
+  await cluster.settle();
+  const moved = { name: "load", cron: "30 2 * * *", timeZone: "UTC", spec: specOf("other", "load") };
+  await cluster.service.request({ type: "setSchedule", ...moved }, ann);
+  expect(await cluster.calendar("load")).toEqual([]);
+  expect((await cluster.run(range))[0]).toMatchObject({ backfill: { runs: 2 } });
 });
 
 it("moving the time later or earlier starts one run for each day, and a backfill runs only the holes", async () => {

@@ -27,6 +27,8 @@ export interface OutputOptions {
   readonly once?: {
     readonly name: string;
     readonly key: string;
+    /** The subfolders of plain files, each of which has its own keys. Without any, the output folder has them. */
+    readonly folders?: readonly string[];
     /**
      * Who can tell that a run is a repeat. `folder`: the output folder and the built-in sinks; the folder commits last, and so
      * also stands for custom sinks. `sinks`: the built-in sinks, which are all outputs.

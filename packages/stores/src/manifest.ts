@@ -47,7 +47,7 @@ export interface Manifest {
   readonly files: readonly ManifestFile[];
   readonly counters: Readonly<Record<string, number>>;
   readonly totals: Readonly<Record<string, number>>;
-  /** The keys of `once`, by job name. They follow the files, because the head has a limited size. */
+  /** The keys of `once`, by `JOB/OUTPUT`, or `JOB/` for the folder itself. They follow the files, because the head has a limited size. */
   readonly once?: Readonly<Record<string, readonly string[]>>;
   /**
    * Set only in an additional folder: the job's main folder. Both are committed together, and the main folder

@@ -80,7 +80,7 @@ function policyText({ period, catchUp, retryForMs }: ScheduleSummary): string {
 }
 
 /** A schedule that follows another has no time zone of its own, so its times are in UTC. */
-function backfillText({ name, backfill, timeZone, state, period }: ScheduleSummary): string {
+function backfillText({ name, backfill, timeZone, state, period, leftOut }: ScheduleSummary): string {
   if (backfill === undefined) return `${name} has no backfill`;
   const { runs, firstMs, lastMs } = backfill;
   const extent = period
@@ -88,7 +88,7 @@ function backfillText({ name, backfill, timeZone, state, period }: ScheduleSumma
     : `due from ${localText(firstMs, timeZone)} to ${localText(lastMs, timeZone)} ${timeZone}`;
   const step =
     state === "active" ? `to cancel: fanfold schedules cancel` : "it waits for: fanfold schedules resume";
-  return `${name} backfills ${counted(runs, "run")}, ${extent}; ${step} ${name}`;
+  return `${name} backfills ${counted(runs, "run")}, ${extent}${leftOut ? `, and leaves out ${leftOut} that it has loaded (--yes runs all)` : ""}; ${step} ${name}`;
 }
 
 const marks: Readonly<Record<DueState, string>> = {

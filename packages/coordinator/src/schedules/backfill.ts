@@ -22,7 +22,7 @@ export function backfillTimes(
   days: BackfillDays,
   table: JobTable,
   nowMs: number,
-): number[] {
+): { readonly dueTimes: number[]; readonly leftOut: number } {
   const times = dueTimesOf(schedule, table);
   if (times === undefined)
     throw usage(`${schedule.name} follows a schedule that is deleted, so it has no due times.`);
@@ -32,7 +32,7 @@ export function backfillTimes(
     const message = `A backfill can have ${queuedDueTimesMax} runs, and ${schedule.name} was due more often from ${from} to ${to}. Ask for fewer days.`;
     throw new FanfoldError("LIMIT_EXCEEDED", message);
   }
-  if (days.isConfirmed) return all;
+  if (days.isConfirmed) return { dueTimes: all, leftOut: 0 };
   // A due time that has only probably run is not left out, but refused below.
   const done = new Set(
     times.periods
@@ -40,7 +40,9 @@ export function backfillTimes(
       : addedTimes(schedule, all, times, table).filter((dueMs) => isDone(schedule, dueMs)),
   );
   if (times.periods && done.size === all.length)
-    throw usage(`${schedule.name} has every period from ${from} to ${to}. To run them again, add --yes.`);
+    throw usage(
+      `${schedule.name} has every period from ${from} to ${to}. To run them again, add --yes${schedule.spec.options.once ? "; only an output that has lost their keys then takes rows" : ""}.`,
+    );
   const dueTimes = done.size === all.length ? all : all.filter((dueMs) => !done.has(dueMs));
   for (const each of [schedule, ...table.schedules.allAfter(schedule.name)]) {
     // A follower that ignores its due time does what it does after any other run.
@@ -49,7 +51,7 @@ export function backfillTimes(
     const who = each === schedule ? each.name : `${each.name}, which follows ${each.after},`;
     if (harm !== undefined) throw usage(`${who} ${harm}. To run the backfill anyway, add --yes.`);
   }
-  return dueTimes;
+  return { dueTimes, leftOut: all.length - dueTimes.length };
 }
 
 function timesIn({ from, to }: BackfillDays, times: DueTimes, nowMs: number): number[] {

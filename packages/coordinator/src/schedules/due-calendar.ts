@@ -37,7 +37,7 @@ export function calendarOf(schedule: Schedule, table: JobTable, nowMs: number): 
     known.set(dueMs, { state: isActive && (catchUp || dueMs === overdue.at(-1)) ? "waiting" : "missed" });
   // The history also has the runs that were started by hand, or by an earlier release.
   for (const { id: jobId, spec, state, isFinished } of table.jobs())
-    if (spec.schedule?.name === name)
+    if (spec.schedule?.name === name && spec.out === schedule.spec.out)
       known.set(spec.schedule.dueMs, {
         state: state === "succeeded" ? state : isFinished ? "failed" : "running",
         jobId,

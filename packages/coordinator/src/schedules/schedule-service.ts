@@ -176,6 +176,7 @@ export class ScheduleService {
     const before = log.table.schedules.get(name);
     const nowMs = surroundings.clock.nowMs();
     const afterMs = Math.max(nowMs, before?.lastDueMs ?? 0);
+    let leftOut = 0;
     if (request.type === "setSchedule") {
       const { spec } = request;
       paramsOf(spec);
@@ -184,19 +185,22 @@ export class ScheduleService {
       // Any other refusal is about the jobs that are running now.
       const refusal = log.table.refusalOf(spec);
       if (refusal?.code === "JOB_INVALID") throw FanfoldError.fromReport(refusal);
-      await this.#change(name, { type: "set", ...timing, ...request.policy, spec }, user);
+      const moved = before !== undefined && before.spec.out !== spec.out && ({ isNewOutput: true } as const);
+      await this.#change(name, { type: "set", ...timing, ...request.policy, ...moved, spec }, user);
     } else {
       const refusal = scheduleRefusal(name, before, user);
       if (refusal !== undefined) throw FanfoldError.fromReport(refusal);
       if (request.type === "updateSchedule")
         await this.#change(name, await this.#updateOf(before!, request, afterMs), user);
       else if (request.action === "run" && request.backfill !== undefined)
-        await this.#backfill(name, { ...request.backfill, key: request.key }, user);
+        leftOut = await this.#backfill(name, { ...request.backfill, key: request.key }, user);
       else if (request.action === "run") await this.#runNow(before!, request.key);
       else await this.#change(name, changeOf(request.action, before!, afterMs), user);
     }
     const after = log.table.schedules.get(name) ?? before;
-    return after === undefined ? [] : [await this.#summaryOf(after)];
+    return after === undefined
+      ? []
+      : [{ ...(await this.#summaryOf(after)), ...(leftOut > 0 && { leftOut }) }];
   }
 
   async #updateOf(
@@ -235,31 +239,28 @@ export class ScheduleService {
       const has = `The schedule ${other} has ${options.period ? `--period ${options.period}` : "no --period"}`;
       const remedy =
         other === name
-          ? `To change that, first run: fanfold schedules delete ${name}`
+          ? `To change that, first run: fanfold schedules delete ${name}. The new schedule does not know what this one has appended, so do not backfill that.`
           : "A follower needs the same.";
       throw new FanfoldError("USAGE", `${has}. ${remedy}`);
     }
   }
 
-  /** A run that starts between the check and the decision changes the revision. The days are then checked again. */
+  /** A run that starts between the check and the decision changes the revision. The days are then checked again. Returns how many are left out. */
   async #backfill(
     name: string,
     days: BackfillDays & { key: string | undefined },
     user: ScheduleUser,
-  ): Promise<void> {
+  ): Promise<number> {
     const { log, surroundings } = this.#with;
     const { key = surroundings.randomBytes(8).toString("hex") } = days;
     for (let tries = 1; ; tries += 1) {
       const schedule = log.table.schedules.get(name);
       if (schedule === undefined) throw FanfoldError.fromReport(unknownSchedule(name));
-      if (schedule.backfillKey === key) return;
-      const dueTimes = backfillTimes(schedule, days, log.table, surroundings.clock.nowMs());
+      if (schedule.backfillKey === key) return 0;
+      const { dueTimes, leftOut } = backfillTimes(schedule, days, log.table, surroundings.clock.nowMs());
       try {
-        return await this.#change(
-          name,
-          { type: "backfill", dueTimes, revision: schedule.revision, key },
-          user,
-        );
+        await this.#change(name, { type: "backfill", dueTimes, revision: schedule.revision, key }, user);
+        return leftOut;
       } catch (error) {
         if (tries === backfillTriesMax || FanfoldError.from(error).code !== "OUTPUT_BUSY") throw error;
       }

@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { rmSync } from "node:fs";
 import { DueTimes, dueTimeParam, paramsOfRun } from "@fanfold/coordinator";
-import { FanfoldError, type OptionNames, shownOption, type WarningOptions } from "@fanfold/job";
+import { FanfoldError, type OptionNames, shownOption, type Warning, type WarningOptions } from "@fanfold/job";
 import {
   type BackfillDays,
   type ScheduleAction,
@@ -115,6 +115,7 @@ export async function scheduleJob(
   const policy = policyIn(options);
   const times = new DueTimes({ ...timing, cron: timing.cron || "* * * * *" }, options.period);
   const firstMs = timing.after === undefined ? times.first(Date.now()) : Date.now();
+  if (timing.after === undefined) warnCaller(skippedPeriods(times, firstMs), options);
   const [target, secrets] = [targetIn(options), sealedSecretsOf(options)];
   const dir = makeTemporaryFolder("fanfold-submit-");
   try {
@@ -175,6 +176,22 @@ export async function scheduleJob(
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }
+}
+
+/** Gives advice if the times leave out a period among the first runs. */
+function skippedPeriods(times: DueTimes, firstMs: number): Warning[] {
+  const { periods } = times;
+  if (periods === undefined) return [];
+  const runs = times.between(firstMs, Number.POSITIVE_INFINITY, 32).map((ms) => times.runOf(ms));
+  const before = runs.slice(0, -1).find((dueMs, n) => runs[n + 1] !== periods.shifted(dueMs, 1));
+  if (before === undefined) return [];
+  const name = periods.nameOf(periods.shifted(before, 1));
+  return [
+    {
+      code: "SETUP_PROBLEM",
+      text: `These times start no run for ${name}, and it will not count as missing. For all periods, --cron needs a time in every ${periods.unit}.`,
+    },
+  ];
 }
 
 /** Returns the schedules of a cluster. @throws `NO_COORDINATOR`, `UNAUTHORIZED` */

@@ -14,6 +14,7 @@ interface Given extends Pick<OutputOptions, "mode" | "loading"> {
   readonly once?: string | undefined;
   readonly partition?: Readonly<Record<string, string | number>> | undefined;
   readonly incremental?: boolean | undefined;
+  readonly skipBadFiles?: number | undefined;
 }
 
 interface FileOutput {
@@ -56,14 +57,24 @@ function onceOf(code: Compiled, { once: key, mode, incremental }: Given): NonNul
     );
   const hasCustom = Object.values(code.sinks).some((sink) => extensionOf(sink) === undefined);
   const knownBy = hasFiles || (hasCustom && mode !== undefined) ? "folder" : hasCustom ? "nobody" : "sinks";
-  return { name: code.name, key, knownBy };
+  const folders = (code.pipeline ? fileOutputsOf(code) : []).flatMap(({ name, writer }) =>
+    writer?.table || name === "part" ? [] : name,
+  );
+  return { name: code.name, key, knownBy, ...(folders.length > 0 && { folders }) };
 }
 
-function partitionOf(code: Compiled, { partition, mode }: Given): NonNullable<OutputOptions["partition"]> {
+function partitionOf(
+  code: Compiled,
+  { partition, mode, skipBadFiles }: Given,
+): NonNullable<OutputOptions["partition"]> {
   const entries =
     typeof partition === "object" && !Array.isArray(partition) ? Object.entries(partition ?? {}) : [];
   if (entries.length === 0) throw usage('partition takes columns with values, as in { day: "2026-03-01" }.');
   if (mode !== "replace-partitions") throw usage(withFlags`--partition needs --mode replace-partitions.`);
+  if (skipBadFiles)
+    throw usage(
+      withFlags`--partition cannot be used in a run that may skip bad files, because their stored rows would be deleted.`,
+    );
   const outputs = fileOutputsOf(code);
   if (code.job !== undefined && outputs.length > 1)
     throw usage("--partition cannot be used with the named file outputs of defineJob(). Use a pipeline.");

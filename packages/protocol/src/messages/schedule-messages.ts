@@ -150,6 +150,7 @@ const scheduleSummary = s.record<ScheduleSummary>({
   ),
   period: s.optional(s.oneOf(["hour", "day", "month"])),
   open: s.optional(s.whole),
+  leftOut: s.optional(s.whole),
   catchUp: s.optional(s.literalTrue),
   retryForMs: s.optional(s.whole),
   job: s.name,
@@ -176,7 +177,13 @@ export const schedulesResult: s.SchemaOf<SchedulesResult> = s.record<SchedulesRe
 type Change<T> = Extract<ScheduleChange, { type: T }>;
 
 export const scheduleChange: s.SchemaOf<ScheduleChange> = s.variant<ScheduleChange>("type", [
-  s.record<Change<"set">>({ type: s.literal("set"), ...nextTiming, ...policyFields, spec: s.jobSpec }),
+  s.record<Change<"set">>({
+    type: s.literal("set"),
+    ...nextTiming,
+    ...policyFields,
+    spec: s.jobSpec,
+    isNewOutput: s.optional(s.literalTrue),
+  }),
   s.record<Change<"update">>({
     type: s.literal("update"),
     timing: s.optional(s.record<NextTiming>(nextTiming)),

@@ -15,6 +15,7 @@ export const load: v.GenericSchema<unknown, Load> = v.strictObject({
 export const once: v.GenericSchema<unknown, NonNullable<OutputOptions["once"]>> = v.strictObject({
   name: v.string(),
   key: v.string(),
+  folders: v.exactOptional(v.array(v.string())),
   knownBy: v.picklist(["folder", "sinks", "nobody"]),
 });
 

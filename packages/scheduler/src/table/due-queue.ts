@@ -93,6 +93,13 @@ export function withoutBackfill<S extends DueState>(state: S): S {
   return state.current?.isBackfill ? { ...rest, current: { ...state.current, untilMs: 0 } } : rest;
 }
 
+/** Forgets which due times have run, but not that some have, because a sink may still have their rows. */
+export function withoutOutcomes<S extends DueState>(state: S): S {
+  const { outcomes = [], unrecordedUntilMs = 0 } = state;
+  const lastMs = outcomes.findLast((each) => each.hasPublished || each.state === "running")?.dueMs ?? 0;
+  return { ...state, outcomes: [], unrecordedUntilMs: Math.max(unrecordedUntilMs, lastMs) };
+}
+
 export function withMissed<S extends DueState>(state: S, times: readonly number[] = []): S {
   const known = new Set(state.outcomes?.map(({ dueMs }) => dueMs));
   const missed = times.filter((dueMs) => !known.has(dueMs));

@@ -20,6 +20,7 @@ import {
   withEnded,
   withMissed,
   withoutBackfill,
+  withoutOutcomes,
   withoutQueued,
   withQueued,
   withRestarted,
@@ -65,8 +66,8 @@ export interface Schedule extends Timing, DueState {
 export type NextTiming = Timing & Pick<Schedule, "nextMs">;
 
 export type ScheduleChange =
-  /** Creates or replaces the schedule. A replaced one keeps its history, and stays paused if it was. */
-  | ({ readonly type: "set" } & NextTiming & RunPolicy & Pick<Schedule, "spec">)
+  /** Creates or replaces the schedule. A replaced one keeps its history, and stays paused if it was. The outcomes say nothing about a new output. */
+  | ({ readonly type: "set"; readonly isNewOutput?: true } & NextTiming & RunPolicy & Pick<Schedule, "spec">)
   /** Keeps the code and the owner. `secrets` were merged with those of the digest `mergedWith`, which must still be current. */
   | {
       readonly type: "update";
@@ -273,7 +274,7 @@ export class ScheduleList {
 
   #set(
     { name, id: revision, atMs, grant }: ScheduleChanged,
-    { spec, catchUp, retryForMs, ...timing }: Extract<ScheduleChange, { type: "set" }>,
+    { spec, catchUp, retryForMs, isNewOutput, ...timing }: Extract<ScheduleChange, { type: "set" }>,
   ): ErrorReport | undefined {
     const others = this.all().filter((each) => each.name !== name);
     const bytes = others.reduce((sum, each) => sum + bytesOf(each.spec), bytesOf(spec));
@@ -294,7 +295,7 @@ export class ScheduleList {
       ...(retryForMs ? { retryForMs } : {}),
       ...grantOf(grant),
     };
-    this.#byName.set(name, withoutStaleRetries(schedule));
+    this.#byName.set(name, withoutStaleRetries(isNewOutput ? withoutOutcomes(schedule) : schedule));
     return undefined;
   }
 
@@ -328,6 +329,12 @@ export class ScheduleList {
     const isChecked = run === undefined ? schedule?.retryForMs : run.kind === "byHand";
     const outcome = isChecked && schedule ? outcomeAt(schedule, spec.schedule!.dueMs) : undefined;
     const isAdded = run === undefined ? outcome?.state === "succeeded" : outcome?.hasPublished;
+    // The period may have been published without its key, before the schedule got this mode.
+    if (spec.options.once !== undefined && outcome?.state === "succeeded")
+      return {
+        code: "USAGE",
+        message: `Job ${outcome.jobId} has already published the period ${spec.schedule!.period}.`,
+      };
     if (!outcome || !isAdded || !outputEffectsOf(spec).includes("adds")) return undefined;
     const message = `Job ${outcome.jobId} has already added the rows of this due time. To add them again, use: fanfold schedules run ${schedule!.name} --from DATE --to DATE --yes`;
     return { code: "USAGE", message };

@@ -48,6 +48,8 @@ export interface ScheduleSummary {
   readonly period?: PeriodUnit;
   /** The number of failed and missed due times that no later run makes up for; absent if there are none. */
   readonly open?: number;
+  /** In the answer to a backfill: how many of its due times are loaded already, and so do not run. */
+  readonly leftOut?: number;
   readonly catchUp?: true;
   readonly retryForMs?: number;
   /** The name in the job's definition. */

@@ -7,7 +7,7 @@ import { discardDestination, siteOf } from "./destination.js";
 import { Publication } from "./disk/publication.js";
 import type { OutputSite } from "./output-site.js";
 import type { AfterStep, PublishRequest } from "./publish-request.js";
-import { hasKeyIn } from "./short-manifest.js";
+import { foldersWithoutKey } from "./short-manifest.js";
 import { removeAbandoned } from "./updates/abandoned-jobs.js";
 
 /** Chooses how a job's files enter the output: by renames on a disk, and by completing their uploads in a store. */
@@ -51,8 +51,8 @@ export async function folderMarks({ out, loading, once }: Destination): Promise<
   const { files } = await siteOf(out);
   const head = await files.head(manifestName);
   // The commit looks for the key again, so a manifest that is being replaced costs only work.
-  const hasKey = once && (await hasKeyIn(files, head, once).catch(() => false));
-  return [{ place: out, mark: loading ? markOf(head, loading.name) : Number(hasKey === true) }];
+  const lacking = once && (await foldersWithoutKey(files, head, once).catch(() => undefined));
+  return [{ place: out, mark: loading ? markOf(head, loading.name) : Number(lacking?.length === 0) }];
 }
 
 async function check(destination: Destination): Promise<void> {

@@ -95,20 +95,27 @@ export async function* partsOf(
   else yield* files.parts(name);
 }
 
-/** Returns whether a manifest has a run's key; undefined if it was replaced since its head was read. */
-export async function hasKeyIn(
+type Once = NonNullable<PublishRequest["once"]>;
+
+/** Returns the run's folders that lack its key in a manifest; undefined if that was replaced since its head was read. */
+export async function foldersWithoutKey(
   files: InputFiles,
   head: ManifestHead | undefined,
-  { name, key }: NonNullable<PublishRequest["once"]>,
-): Promise<boolean | undefined> {
-  if (head?.mode === undefined) return false;
+  { name, key, folders = [""] }: Once,
+): Promise<readonly string[] | undefined> {
+  if (head?.mode === undefined) return folders;
   let last: ManifestPart = {};
   for await (last of partsOf(files, manifestName, head));
-  return last.jobId === head.jobId ? keysIn(last, name).includes(key) : undefined;
+  if (last.jobId !== head.jobId) return undefined;
+  return folders.filter((folder) => !last.once?.[`${name}/${folder}`]?.includes(key));
 }
 
-export function keysIn({ once = {} }: ManifestPart, name: string): readonly string[] {
-  return Object.hasOwn(once, name) ? once[name]! : [];
+export function withKey(
+  known: Manifest["once"],
+  { name, key, folders = [""] }: Once,
+): NonNullable<Manifest["once"]> {
+  const own = folders.map((folder) => [`${name}/${folder}`, [...(known?.[`${name}/${folder}`] ?? []), key]]);
+  return { ...known, ...Object.fromEntries(own) };
 }
 
 export async function* filesOf(parts: AsyncIterable<ManifestPart>): AsyncGenerator<ManifestFile> {

@@ -23,7 +23,7 @@ import { outputExists } from "../disk/output-target.js";
 import type { NewFiles, OutputSite } from "../output-site.js";
 import { manifestOf, type PublishRequest } from "../publish-request.js";
 import { extensionOf } from "../published-names.js";
-import { keysIn, partsOf } from "../short-manifest.js";
+import { partsOf, withKey } from "../short-manifest.js";
 import { isOnlyOutput } from "./commit-rules.js";
 import type { CommitState } from "./commit-state.js";
 import { surveyPartitions } from "./partition-survey.js";
@@ -106,7 +106,7 @@ export class TableChange {
   get manifest(): Manifest {
     const { jobName, basis, once: run, isWhole } = this.#request;
     const kept = isWhole || this.#once === undefined ? {} : { once: this.#once };
-    const keys = run ? { once: { ...kept.once, [run.name]: [...keysIn(kept, run.name), run.key] } } : kept;
+    const keys = run ? { once: withKey(kept.once, run) } : kept;
     const base = this.#base;
     const loads = basis?.load === undefined ? base?.loads : { ...base?.loads, [jobName]: basis.load.to };
     const loaded =

@@ -33,6 +33,7 @@ export class TableUpdate {
   readonly #site: OutputSite;
   readonly #request: PublishRequest;
   readonly #afterStep: AfterStep;
+  readonly #all: NewFiles;
   readonly #new: NewFiles;
   readonly #lock: OutputLock;
   readonly #observer: CommitObserver;
@@ -42,7 +43,8 @@ export class TableUpdate {
     this.#site = site;
     this.#request = request;
     this.#afterStep = afterStep;
-    this.#new = plainFilesOf(files, request);
+    this.#all = files;
+    this.#new = filesOutside(files, request.tableFolders);
     this.#lock = new OutputLock(site, request);
     this.#observer = this.#lock.observer;
   }
@@ -54,7 +56,7 @@ export class TableUpdate {
       if (begun !== undefined) return begun;
       const manifest = await this.#new.prepare();
       // If the files do not fit the table, fail now, before a sink commits.
-      await TableChange.of(this.#site, this.#request, this.#new, state)
+      await TableChange.of(this.#site, ...this.#lackedBy(state), state)
         .then(async (change) => {
           await change.checkUnlisted();
           for (const warning of change.warnings) this.#request.warn?.(warning);
@@ -109,6 +111,19 @@ export class TableUpdate {
     return isHarmless(state) ? state : Promise.reject(error);
   }
 
+  /** Returns the request and the files without the outputs that have the run's key, which it reports. */
+  #lackedBy({ unkeyed = [] }: CommitState): [PublishRequest, NewFiles] {
+    const { once, outputNames, tableFolders = [], onAlreadyLoaded } = this.#request;
+    const done = once?.folders?.filter((name) => !unkeyed.includes(name)) ?? [];
+    if (done.length === 0) return [this.#request, this.#new];
+    for (const name of done) onAlreadyLoaded?.(name);
+    const open = outputNames?.filter((name) => !done.includes(name));
+    return [
+      { ...this.#request, once: { ...once!, folders: unkeyed }, outputNames: open },
+      filesOutside(this.#all, [...tableFolders, ...done.map((name) => `${name}/`)]),
+    ];
+  }
+
   #reportAlreadyLoaded(): void {
     const { inFolders, outputNames = [], tables = [], onAlreadyLoaded } = this.#request;
     for (const output of inFolders ? outputNames : ["part"])
@@ -150,7 +165,8 @@ export class TableUpdate {
   async #write(locked: CommitState, replaced: DiskSort<boolean>): Promise<CommitState> {
     const [site, observer, { jobId, warn }] = [this.#site, this.#observer, this.#request];
     const { resembled } = this.#lock;
-    const change = await TableChange.of(site, this.#request, this.#new, locked, [
+    const [request, files] = this.#lackedBy(locked);
+    const change = await TableChange.of(site, request, files, locked, [
       ...locked.lock!.after,
       ...(resembled === undefined ? [] : [resembled]),
     ]);
@@ -173,7 +189,7 @@ export class TableUpdate {
     await this.#afterStep("announce");
     const announced = await observer.look("pending");
     if (!isOpen(announced)) return announced;
-    if (!(await this.#new.moveIn(observer.condition(isOpen, announced)))) return observer.look();
+    if (!(await files.moveIn(observer.condition(isOpen, announced)))) return observer.look();
     await this.#afterStep("add the files");
     const manifest = manifestText(change.manifest, { files: change.files(), replaces: change.expired() });
     await site.writeManifest(
@@ -189,11 +205,11 @@ export class TableUpdate {
   }
 
   /** Whether the output has the job's rows, or those that another run has made of the same new files or for the same key. */
-  #isDone({ manifest, hasKey }: CommitState): boolean {
+  #isDone({ manifest, unkeyed }: CommitState): boolean {
     const { jobId, jobName, basis } = this.#request;
     return (
       includesJob(manifest, jobId) ||
-      hasKey === true ||
+      unkeyed?.length === 0 ||
       (basis?.load !== undefined && loadOutcome(basis.load, markOf(manifest, jobName)) === "skip")
     );
   }
@@ -217,9 +233,9 @@ export class TableUpdate {
   }
 }
 
-/** Leaves out the files of Delta tables in the same output. */
-function plainFilesOf(all: NewFiles, { tableFolders = [] }: PublishRequest): NewFiles {
-  const isPlain = (name: string): boolean => !tableFolders.some((folder) => name.startsWith(folder));
+/** Leaves out the files of Delta tables in the same output, and of outputs that have the run's key. */
+function filesOutside(all: NewFiles, folders: readonly string[] = []): NewFiles {
+  const isPlain = (name: string): boolean => !folders.some((folder) => name.startsWith(folder));
   return {
     ...all,
     async *list() {
