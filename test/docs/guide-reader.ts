@@ -109,7 +109,7 @@ export class GuideReader {
     else if (language === "text") expect(this.#lastOutput).toBe(text);
     else if (language === "text excerpt") expect(this.#lastOutput).toContain(text.trimEnd());
     else if (language !== "sh")
-      expect(["sql", "crontab"], `a block that is not saved:\n${text}`).toContain(language);
+      expect(["sql", "crontab", "python"], `a block that is not saved:\n${text}`).toContain(language);
     else if (/^#.* Leave it running\.\n/.test(text)) await this.#leaveRunning(text);
     else {
       const { child, closed, printed } = this.#open(text);
