@@ -385,3 +385,50 @@ describe("a run that fails", () => {
     expect(await cluster.calendar("load")).toEqual([first, "06-02 succeeded"]);
   });
 });
+
+describe("a daily append", () => {
+  const byHand = { kind: "byHand", revision: "any", nextMs: null } as const;
+  const ranOnce = async (how?: "fails", more: RunPolicy & { cron?: string } = {}): Promise<Cluster> => {
+    const cluster = new Cluster("2027-06-01T00:29Z");
+    await cluster.set("load", ["adds"], more);
+    cluster.nowMs += minuteMs;
+    await cluster.settle(how);
+    return cluster;
+  };
+
+  it("that is run by hand takes the place of its waiting try", async () => {
+    const cluster = await ranOnce("fails", { retryForMs: 24 * hourMs });
+    cluster.nowMs += minuteMs;
+    await cluster.act("load", "run");
+    await cluster.settle();
+    cluster.nowMs += hourMs;
+    await cluster.settle();
+    expect(cluster.started["load"]).toEqual(["06-01T00:30", "06-01T00:30"]);
+  });
+
+  it.each([
+    ["0 9 * * *", ["06-01T00:30", "06-02T07:00"]],
+    ["0 9,10 * * *", ["06-01T00:30", "06-01T07:00", "06-02T07:00"]],
+  ])("that is moved to %j runs at %j", async (cron, started) => {
+    const cluster = await ranOnce();
+    await cluster.set("load", ["adds"], { cron });
+    for (const now of ["2027-06-01T07:00Z", "2027-06-02T07:00Z"]) {
+      cluster.nowMs = Date.parse(now);
+      await cluster.settle();
+    }
+    expect(cluster.started["load"]).toEqual(started);
+  });
+
+  it("gives its follower each day that is retried by hand, also after a failure in the commit", async () => {
+    const cluster = await ranOnce("fails");
+    cluster.nowMs += 24 * hourMs;
+    cluster.end((await cluster.tick())[0]!, "fails in its commit");
+    await cluster.set("report", [], { after: "load" });
+    for (const [n, { spec }] of [...cluster.table.jobs()].entries()) {
+      cluster.apply({ type: "jobSubmitted", jobId: `again${n}`, atMs: cluster.nowMs, spec, run: byHand });
+      cluster.end(`again${n}`);
+    }
+    await cluster.settle();
+    expect(cluster.started["report"]).toEqual(["06-01T00:30", "06-02T00:30"]);
+  });
+});

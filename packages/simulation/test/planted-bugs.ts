@@ -56,7 +56,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: "tables/dist/output/updates/output-lock.js",
-        find: "await this.#finish(held.jobId)",
+        find: 'fate !== "undo"',
         replace: "false",
       },
     ],

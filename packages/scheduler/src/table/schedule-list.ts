@@ -328,14 +328,15 @@ export class ScheduleList {
     const schedule = this.#of(spec);
     const isChecked = run === undefined ? schedule?.retryForMs : run.kind === "byHand";
     const outcome = isChecked && schedule ? outcomeAt(schedule, spec.schedule!.dueMs) : undefined;
-    const isAdded = run === undefined ? outcome?.state === "succeeded" : outcome?.hasPublished;
+    // A failed run may have written nothing, so its own error says whether it may be retried.
+    if (outcome?.state !== "succeeded") return undefined;
     // The period may have been published without its key, before the schedule got this mode.
-    if (spec.options.once !== undefined && outcome?.state === "succeeded")
+    if (spec.options.once !== undefined)
       return {
         code: "USAGE",
         message: `Job ${outcome.jobId} has already published the period ${spec.schedule!.period}.`,
       };
-    if (!outcome || !isAdded || !outputEffectsOf(spec).includes("adds")) return undefined;
+    if (!outputEffectsOf(spec).includes("adds")) return undefined;
     const message = `Job ${outcome.jobId} has already added the rows of this due time. To add them again, use: fanfold schedules run ${schedule!.name} --from DATE --to DATE --yes`;
     return { code: "USAGE", message };
   }
