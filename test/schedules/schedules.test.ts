@@ -304,7 +304,7 @@ it("follows a load, changes one secret, and tells of skipped files, a stopped sc
   expect(outputLines(at("lake/rows"))).toEqual(['["new-key-123","kept-salt-123"]']);
   const { stdout } = await run("schedules", "load");
   expect(stdout).toMatch(
-    /KEY,SALT\n\nFollowed by: report\n[\s\S]* warned +- +1 .*\n {2}check "<b>" of 1 row has 1 broken rule; "short" fails for 1 row\n {2}skipped .*\.gz\n/,
+    /KEY,SALT\n\nFollowed by: report\n[\s\S]* warned +- +1 .*\n {2}started by a user\n {2}check "<b>" of 1 row has 1 broken rule; "short" fails for 1 row\n {2}skipped .*\.gz\n/,
   );
   expect((await run(...submit, "load", "--cron", yearly)).stderr).toContain("no longer has KEY, SALT");
   expect((await run("schedules", "delete", "load")).stderr).toContain("report follows load");

@@ -20,7 +20,7 @@ export interface RunSummary {
   readonly period?: string;
   /** What has started it, if that was not its due time or the schedule that it follows. */
   readonly trigger?: "backfill" | "retry" | "user";
-  /** The first five of the paths that were made for this run, once they are listed. */
+  /** The first five of the paths that were made for this run, once they are listed. Absent if the schedule has secrets. */
   readonly inputs?: readonly string[];
   /** `null` until the run has ended. */
   readonly durationMs: number | null;
@@ -57,7 +57,8 @@ function describeRun(job: JobRecord): RunSummary {
     skippedFiles = 0,
   } = describeJob(job);
   const { dueMs, period, trigger } = job.spec.schedule!;
-  const bound = job.spec.bindsInputs === undefined ? (job.spec.sources ?? []) : [];
+  // A path may be made from a secret, which only workers can mask.
+  const bound = (job.spec.bindsInputs ?? job.spec.secrets) === undefined ? (job.spec.sources ?? []) : [];
   const inputs = bound
     .flatMap((source) => ("followsDueTime" in source.reader ? source.inputs : []))
     .slice(0, 5);
