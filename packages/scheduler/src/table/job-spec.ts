@@ -41,7 +41,7 @@ export interface ScheduledRun {
   readonly dueMs: number;
   /** The name of the run's period, such as `2027-03-01`. */
   readonly period?: string;
-  /** What has started the run, if that was not its due time or the schedule that it follows. */
+  /** The cause of the run, if that was not its due time or the schedule that it follows. */
   readonly trigger?: "backfill" | "retry" | "user";
 }
 

@@ -18,7 +18,7 @@ export interface RunSummary {
   readonly dueMs: number;
   /** The name of its period, if the schedule has periods. */
   readonly period?: string;
-  /** What has started it, if that was not its due time or the schedule that it follows. */
+  /** The cause of the run, if that was not its due time or the schedule that it follows. */
   readonly trigger?: "backfill" | "retry" | "user";
   /** The first five of the paths that were made for this run, once they are listed. Absent if the schedule has secrets. */
   readonly inputs?: readonly string[];
