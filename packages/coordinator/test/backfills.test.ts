@@ -419,6 +419,19 @@ describe("a daily append", () => {
     expect(cluster.started["load"]).toEqual(started);
   });
 
+  it("that is moved to a later hour of its day still runs if that is another day in UTC", async () => {
+    const cluster = new Cluster("2027-05-31T22:00Z");
+    for (const [cron, now] of [
+      ["30 0 * * *", "2027-05-31T22:30Z"],
+      ["0 9 * * *", "2027-06-01T07:00Z"],
+    ] as const) {
+      await cluster.set("load", ["adds"], { cron });
+      cluster.nowMs = Date.parse(now);
+      await cluster.settle();
+    }
+    expect(cluster.started["load"]).toEqual(["05-31T22:30", "06-01T07:00"]);
+  });
+
   it("gives its follower each day that is retried by hand, also after a failure in the commit", async () => {
     const cluster = await ranOnce("fails");
     cluster.nowMs += 24 * hourMs;

@@ -106,7 +106,9 @@ export function isPublished(schedule: Schedule, dueMs: number, times: DueTimes):
   // Only a schedule with one run a day, before and after the change, says what its runs stand for.
   const isDaily =
     others.length === 1 && times.next(times.startOf(day) - 1) === dueMs && !isOnDay(times.next(dueMs));
-  return (isDaily ? others[0] : outcomeAt(schedule, dueMs))?.hasPublished === true;
+  // The job may take its day in UTC, so the two runs must be on one day there too.
+  const isSameDay = isDaily && Math.floor(others[0]!.dueMs / dayMs) === Math.floor(dueMs / dayMs);
+  return (isSameDay ? others[0] : outcomeAt(schedule, dueMs))?.hasPublished === true;
 }
 
 function isDate(text: string): boolean {
