@@ -83,15 +83,7 @@ export const aims: Readonly<Partial<Record<Switch, Aim>>> = {
   "undecoded-pairs": { steps: [sorting("string")], writer: "textLines" },
   "dictionary-memo": { steps: [countAndSum, groupBy(2, "count"), ...joins], formats: ["parquet"] },
   "decoded-columns": {
-    steps: [
-      orderBy,
-      inTurn(flatMap, orderBy),
-      joinOn("inner", "full"),
-      distinct,
-      distinctOn,
-      window,
-      inTurn(orderBy, modify),
-    ],
+    steps: [orderBy, inTurn(flatMap, orderBy), distinct, distinctOn, window, inTurn(orderBy, modify)],
   },
   "column-output": { steps: [select, modify, ...filters], formats: ["parquet", "csv"], writer: "parquet" },
   "nested-columns": {

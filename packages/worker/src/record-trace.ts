@@ -97,8 +97,6 @@ export function traced<Task extends Pick<AttemptOptions, "program">>(task: Task,
       ...chain,
       // Rows that wait in columns would bypass the wrappers.
       pendingObjects: undefined,
-      pendingGroups: undefined,
-      pendingJoined: undefined,
       ...(push && { push: noting(push, (row) => ({ function: "reduce", row: printRow(row) })) }),
       ...(take && { take: noting(take, atKey), takeShared: noting(takeShared, atKey) }),
     };

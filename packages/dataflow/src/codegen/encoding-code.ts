@@ -26,7 +26,7 @@ import { type Cell, type Code, textsOf } from "./row-code.js";
  * The maximum number of fields that generated code encodes. An array's length must fit one byte, and V8 does
  * not optimize very long functions.
  */
-export const encodedCellsMax = 64;
+const encodedCellsMax = 64;
 
 /** Memory that generated code writes to. */
 export interface EncodedTarget {

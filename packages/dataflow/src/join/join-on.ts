@@ -7,7 +7,7 @@ import { FanfoldError } from "@fanfold/job";
 import { isFilter, keepsUnmatched, type StepOf } from "@fanfold/planner";
 import { encodeValue } from "@fanfold/records";
 import { KeyCheck } from "../checks/key-check.js";
-import { EncodingCode, encodedCellsMax } from "../codegen/encoding-code.js";
+import { EncodingCode } from "../codegen/encoding-code.js";
 import { JoinKey, unmatchedKey } from "../codegen/join-key.js";
 import type { OperatorKind, RunningPlace } from "../codegen/operator.js";
 import { type Cell, type Code, cellOf, type Operator, RowCode } from "../codegen/row-code.js";
@@ -18,7 +18,6 @@ import { RecordBuffer } from "../shuffle/record-buffer.js";
 import { broadcastTableAt } from "./broadcast-table.js";
 import { conditionOf, TestedEntries, takingCandidates } from "./join-condition.js";
 import { holdsScalars, type JoinTable } from "./join-table.js";
-import { JoinedColumns } from "./joined-columns.js";
 import { absent, carriedAt, joinedRows, sourcesOf } from "./joined-rows.js";
 import { keyFilterAt, shuffleOfJoin } from "./key-filter.js";
 
@@ -74,9 +73,6 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
     const give = joinedRows(step, next, at);
     const copies = copiesMatches(at.mayPartsBeModified);
     const giveCopy = copies ? joinedRows(step, { push: copyingDecoded(next.push) }, at) : give;
-    const carried = carriedAt(at);
-    const isDecoded =
-      carried !== undefined && carried.flat().length <= encodedCellsMax && at.task.path.decode !== "objects";
     const take: EmitFunction = (_key, pair) => give((pair as Pair)[0], (pair as Pair)[1]);
     const takeShared: EmitFunction = (_key, pair) => {
       const [left, right] = [(pair as Pair)[0], (pair as Pair)[1]];
@@ -84,8 +80,7 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
       else giveCopy(left, right);
     };
     const takeCandidates = takingCandidates(step, at, { take, takeShared });
-    const pendingJoined = isDecoded && !takeCandidates ? new JoinedColumns(carried, next) : undefined;
-    return { pendingJoined, take, takeShared, takeCandidates };
+    return { take, takeShared, takeCandidates };
   },
   run(step, given, at) {
     const small = at.stage.broadcasts!.find((each) => each.step === at.id)!.side;

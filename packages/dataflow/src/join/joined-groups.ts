@@ -11,7 +11,6 @@ import { compareBytes, decodeValueAt } from "@fanfold/records";
 import type { KeyCheck } from "../checks/key-check.js";
 import type { GroupStream } from "../group/group-stream.js";
 import type { JoinFold, ReduceChain } from "../program/program.js";
-import type { RecordView } from "../segment/record-view.js";
 import { onDisk } from "../segment/work-area.js";
 import { RepeatedValues } from "./repeated-values.js";
 
@@ -19,11 +18,6 @@ import { RepeatedValues } from "./repeated-values.js";
 export interface JoinSide {
   readonly groups: GroupStream;
   readonly fold: JoinFold | undefined;
-  /**
-   * If set, it decodes this side's values instead of the default decoder, and `give` passes `undefined` as
-   * the key.
-   */
-  readonly decode?: ((record: RecordView) => unknown) | undefined;
 }
 
 export interface JoinOptions {
@@ -87,17 +81,8 @@ export class JoinedGroups {
     return true;
   }
 
-  /** The stream of a side that has the current key. */
-  get current(): GroupStream {
-    return (this.#order <= 0 ? this.#left : this.#right).groups;
-  }
-
   keyOfGroup(): unknown {
-    return this.current.keyOfGroup();
-  }
-
-  #givenKey(): unknown {
-    return this.#left.decode === undefined ? this.keyOfGroup() : undefined;
+    return (this.#order <= 0 ? this.#left : this.#right).groups.keyOfGroup();
   }
 
   /**
@@ -120,7 +105,7 @@ export class JoinedGroups {
       if (kind !== "right" && kind !== "full") return undefined;
       return this.#giveUnmatched(right, take);
     }
-    const key = this.#givenKey();
+    const key = this.keyOfGroup();
     if (typeof key === "object") this.#options.keys.seeMatch(key);
     const first = nextValue(left);
     const other = nextValue(right);
@@ -133,7 +118,7 @@ export class JoinedGroups {
   #giveUnmatched(side: JoinSide, take: TakeJoined): Remainder {
     const isLeft = side === this.#left;
     return forEachValue(side, (value) =>
-      take(this.#givenKey(), isLeft ? [value, undefined] : [undefined, value]),
+      take(this.keyOfGroup(), isLeft ? [value, undefined] : [undefined, value]),
     );
   }
 
@@ -188,7 +173,7 @@ function forEachValue(side: JoinSide, take: (value: unknown) => void, end?: () =
 }
 
 /** Returns the next value of the group, which must have one. With a fold, returns the fold of all values. */
-function nextValue({ groups, fold, decode }: JoinSide): unknown {
+function nextValue({ groups, fold }: JoinSide): unknown {
   if (fold !== undefined) {
     const value = fold.fold(groups);
     // Skip the remaining values, because an aggregator such as `first()` does not consume them.
@@ -196,7 +181,7 @@ function nextValue({ groups, fold, decode }: JoinSide): unknown {
     return fold.finish(value);
   }
   const { view } = groups;
-  const value = decode ? decode(view) : decodeValueAt(view.bytes, view.valueStart, view.valueEnd);
+  const value = decodeValueAt(view.bytes, view.valueStart, view.valueEnd);
   groups.advance();
   return value;
 }

@@ -26,7 +26,6 @@ import type { PartialGroups } from "../aggregate/partial-groups.js";
 import type { KeyRange } from "../calls/call-keys.js";
 import type { Flow } from "../calls/flow.js";
 import type { Observer } from "../checks/observer.js";
-import type { GroupStream } from "../group/group-stream.js";
 import type { RecordView } from "../segment/record-view.js";
 import type { HeldRows } from "../shuffle/held-rows.js";
 import type { LimitedTarget } from "../shuffle/limited-target.js";
@@ -175,39 +174,15 @@ export interface PendingRows {
   /** The number of rows that are buffered, and not yet passed on. */
   readonly length: number;
   readonly isFull: boolean;
-  /** The key or row for which user code has thrown an error; `undefined` if there was no error. */
-  readonly failed: { readonly key: unknown } | { readonly row: unknown } | undefined;
-  /** Passes on at most `rows` buffered rows. Returns true if none is left; until then, none may be added. */
-  deliver(rows: number): boolean;
-}
-
-export interface PendingGroups extends PendingRows {
-  /**
-   * Buffers the current key with its aggregate. Returns false if it cannot; the buffer is then empty, and the
-   * caller must pass both to `take`.
-   */
-  add(groups: GroupStream, aggregate: unknown): boolean;
-}
-
-export interface PendingObjects extends PendingRows {
+  /** The row for which user code has thrown an error; `undefined` if there was no error. */
+  readonly failed: { readonly row: unknown } | undefined;
   /**
    * Buffers the value of a record. Returns false if it cannot; the buffer is then empty, and the caller must
    * pass the value to `push`.
    */
   add(record: RecordView): boolean;
-}
-
-export interface PendingJoined extends PendingRows {
-  /**
-   * Decodes the value of a record of one side. It may return a placeholder, which is valid until the next
-   * record of that side.
-   */
-  decode(side: number, record: RecordView): unknown;
-  /**
-   * Buffers a pair of results of `decode`, with the current key of `groups`. If it cannot, it returns the two
-   * values; the buffer is then empty, and the caller must pass them to `take`.
-   */
-  add(groups: GroupStream, left: unknown, right: unknown): readonly [unknown, unknown] | undefined;
+  /** Passes on at most `rows` buffered rows. Returns true if none is left; until then, none may be added. */
+  deliver(rows: number): boolean;
 }
 
 /** The chain of operators that receives the records of a shuffle. */
@@ -221,10 +196,8 @@ export interface ReduceChain extends ChainParts {
   readonly takeShared?: EmitFunction | undefined;
   /** Set for a join with a condition. It takes each left value with all right values of its key, and finds the matches. */
   readonly takeCandidates?: ((left: unknown, rights: Iterable<unknown>) => void) | undefined;
-  /** Column buffers that the task may use as faster alternatives to `take` and `push`. */
-  readonly pendingObjects?: PendingObjects | undefined;
-  readonly pendingGroups?: PendingGroups | undefined;
-  readonly pendingJoined?: PendingJoined | undefined;
+  /** A column buffer that the task may use as a faster alternative to `push`. */
+  readonly pendingObjects?: PendingRows | undefined;
   /** Takes each key with all its values, if the shuffle has no aggregator. */
   readonly reduce?:
     | ((key: unknown, values: Iterable<unknown>, emit: EmitFunction, context: unknown) => unknown)

@@ -22,8 +22,6 @@ import { compiledAggregator } from "../aggregate/compiled-aggregator.js";
 import { PartialGroups } from "../aggregate/partial-groups.js";
 import { KeyCheck } from "../checks/key-check.js";
 import { Observer } from "../checks/observer.js";
-import { encodedCellsMax } from "../codegen/encoding-code.js";
-import { GroupedColumns } from "../codegen/grouped-columns.js";
 import { addCode } from "../codegen/grouping-code.js";
 import { checkKeyField, checkOfFields } from "../codegen/named-fields.js";
 import type { OperatorKind, Place } from "../codegen/operator.js";
@@ -144,12 +142,7 @@ export const groupBy: OperatorKind<Step> = {
     // The types of identities are not those of the user's values, so nobody is told of a mixture.
     const observer = at.pipeline.steps[step.of]!.type === "identities" ? new Observer() : at.task.observer;
     const keys = new KeyCheck(observer, `"${step.name}"`, "group");
-    const { decode } = at.task.path;
-    const isDecoded = sources.length <= encodedCellsMax && decode !== "objects";
     return {
-      pendingGroups: isDecoded
-        ? new GroupedColumns({ fields, results, isList, keys, restored }, next)
-        : undefined,
       take(key, result) {
         keys.see(key);
         const parts = key as readonly unknown[];

@@ -5,9 +5,9 @@ import type { StepOf } from "@fanfold/planner";
 import { descendingKey } from "@fanfold/records";
 import { KeyCheck } from "../checks/key-check.js";
 import { withNumericOrder } from "../checks/numeric-order.js";
+import { DecodedRows } from "../codegen/decoded-rows.js";
 import { keyedRows } from "../codegen/keyed-rows.js";
 import { checkOfFields } from "../codegen/named-fields.js";
-import { ObjectColumns } from "../codegen/object-columns.js";
 import { type OperatorKind, withoutKey } from "../codegen/operator.js";
 import { orderAppender, orderEncoder } from "../codegen/order-key.js";
 import type { Operator } from "../codegen/row-code.js";
@@ -66,7 +66,7 @@ export const orderBy: OperatorKind<StepOf<"orderBy">> = {
 /** Reads a shuffle whose values are the rows, and whose keys mean nothing to the user. */
 export function wholeRows(next: Operator, { decode }: TaskPath): ReduceChain {
   const pendingObjects =
-    next.generate !== undefined && decode !== "objects" ? new ObjectColumns(next) : undefined;
+    next.generate !== undefined && decode !== "objects" ? new DecodedRows(next) : undefined;
   return { push: next.push, hidesKeys: true, pendingObjects };
 }
 

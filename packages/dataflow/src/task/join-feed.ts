@@ -16,8 +16,6 @@ export class JoinFeed extends PartitionFeed {
   async run(): Promise<void> {
     const { segments, others = [], workDir, program } = this.options;
     const { kind, step, folds } = program.join!;
-    const waiting = this.chain.pendingJoined;
-    this.waiting = waiting;
     const sides: JoinSide[] = [];
     for (const [index, slices] of [segments, others].entries()) {
       const fold = folds[index];
@@ -25,7 +23,6 @@ export class JoinFeed extends PartitionFeed {
       const groups = new GroupStream(stream);
       sides.push({
         groups,
-        decode: waiting && ((record) => waiting.decode(index, record)),
         fold: fold && {
           fold: aggregationOf(fold.shuffle).groupFold(this.attempt),
           finish: fold.open(this.attempt),
@@ -42,14 +39,8 @@ export class JoinFeed extends PartitionFeed {
       takeCandidates: this.#candidateTaker(),
     });
     this.use(joined);
-    const taker = (take: TakeJoined): TakeJoined => {
-      if (waiting === undefined) return this.#tried(take);
-      return (key, pair) => {
-        const values = waiting.add(joined.current, pair[0], pair[1]);
-        if (values !== undefined) take(key, values);
-      };
-    };
-    const [take, takeShared] = [taker(this.chain.take!), taker(this.chain.takeShared ?? this.chain.take!)];
+    const take = this.#tried(this.chain.take!);
+    const takeShared = this.#tried(this.chain.takeShared ?? this.chain.take!);
     await this.eachGroup(joined, () => {
       const remainder = joined.give(take, takeShared);
       return remainder && this.#finishKey(remainder);

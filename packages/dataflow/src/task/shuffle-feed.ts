@@ -252,12 +252,10 @@ export class ShuffleFeed extends PartitionFeed {
     const fold = aggregationOf(this.options.program.shuffle).groupFold(this.attempt);
     const take = this.chain.take!;
     const { sample } = this.attempt;
-    const waiting = this.chain.pendingGroups;
-    this.waiting = waiting;
     return () => {
       if (sample?.skipsNext()) return;
       const result = fold(groups);
-      if (waiting?.add(groups, result) !== true) take(groups.keyOfGroup(), result);
+      take(groups.keyOfGroup(), result);
     };
   }
 }

@@ -7,16 +7,12 @@
 import { isAscii } from "node:buffer";
 import { isDateObject } from "@fanfold/job";
 import type { Column } from "../columns.js";
-import { bigintZero, escapedZero, tagBigint, tagNumber, tagString } from "./key-tags.js";
-import { magnitudeAt } from "./magnitudes.js";
 import { textAt, utf8Write } from "./native-text.js";
 import { copyWords, isAsciiText, isPlainText, textSlackBytes, Utf8Texts } from "./utf8-texts.js";
 import { nextValue, seekValue, valuePosition } from "./value-decoder.js";
 import * as tag from "./value-tags.js";
 
 const [none, integers, numbers, times, texts, scalars, int64s, objects] = [0, 1, 2, 3, 4, 5, 6, 7];
-const double = new Float64Array(1);
-const halves = new Int32Array(double.buffer);
 
 export class DecodedColumn {
   /** The maximum number of rows. An index equal to it marks a missing value. */
@@ -96,39 +92,6 @@ export class DecodedColumn {
   }
 
   /**
-   * Like `#readUsual`, for a part of an encoded key. If it returns -1, the caller must decode the part and
-   * call `set`. `end` is the key's end, or 0 within a tuple.
-   */
-  readKeyPart(row: number, bytes: Buffer, view: DataView, at: number, end: number): number {
-    const form = this.#form;
-    if (form === texts && bytes[at] === tagString) {
-      if (end > 0) return this.#readKeyText(row, view, at + 1, end, bytes);
-      let stop = at + 1;
-      while (bytes[stop] !== 0) stop += 1;
-      return bytes[stop + 1] === escapedZero || this.#readKeyText(row, view, at + 1, stop, bytes) < 0
-        ? -1
-        : stop + 1;
-    }
-    if (form === int64s && bytes[at] === tagBigint) {
-      const flip = bytes[at + 1]! < bigintZero ? 0xff : 0;
-      const count = (bytes[at + 1]! ^ flip) - bigintZero;
-      const magnitude = count > 8 ? undefined : magnitudeAt(bytes, at + 2, count, flip);
-      if (magnitude === undefined) return -1;
-      return this.#setInt64(row, flip === 0 ? magnitude : -magnitude) ? at + 2 + count : -1;
-    }
-    if ((form !== integers && form !== numbers) || bytes[at] !== tagNumber) return -1;
-    const high = view.getInt32(at + 1);
-    const flips = ~(high >> 31);
-    halves[1] = high ^ (flips | -0x80000000);
-    halves[0] = view.getInt32(at + 5) ^ flips;
-    const value = double[0]!;
-    if (form === numbers) this.#numbers[row] = value;
-    else if ((value | 0) === value) this.#integers[row] = value;
-    else return -1;
-    return at + 9;
-  }
-
-  /**
    * Stores a value, and returns whether it could. Unless it is read once, objects are refused, except for a `Date` in a column of dates,
    * from which each reader gets a new `Date`.
    */
@@ -169,27 +132,17 @@ export class DecodedColumn {
     return form === numbers ? this.#numbers[row] : this.#scalars[row];
   }
 
-  /** Returns examples from the first `count` values, with at least one of each type that occurs. */
-  examples(count: number): readonly unknown[] {
-    if (this.#form === scalars) return this.#scalars.slice(0, count);
-    const row = this.#isMissing?.indexOf(0) ?? 0;
-    return row < count ? [this.get(row)] : [];
-  }
-
-  /** Returns the column of `count` rows: the first ones, or those that `rows` lists. It is valid until the next change. */
-  column(name: string, count: number, rows: Int32Array | undefined): Column {
+  /** Returns the column of the first `count` rows. It is valid until the next change. */
+  column(name: string, count: number): Column {
     // One search for a zero is much faster than one in each text.
     if (this.#form === texts && this.#bytes.subarray(0, this.#used).includes(0))
       this.#change(scalars, this.#capacity);
     const [form, isMissing] = [this.#form, this.#isMissing];
-    let indices = rows;
+    let indices: Int32Array | undefined;
     if (isMissing !== undefined) {
       this.#indices ??= new Int32Array(this.#capacity);
       indices = this.#indices.subarray(0, count);
-      for (let i = 0; i < count; i++) {
-        const row = rows === undefined ? i : rows[i]!;
-        indices[i] = isMissing[row] === 1 ? this.#capacity : row;
-      }
+      for (let row = 0; row < count; row++) indices[row] = isMissing[row] === 1 ? this.#capacity : row;
     }
     const hasNulls = this.#hasNulls;
     if (form === texts) return { name, indices, hasNulls, holds: "texts", values: this.#texts(false) };
@@ -205,7 +158,7 @@ export class DecodedColumn {
    */
   shared(): Omit<Column, "name"> {
     if (this.#form === none) this.#change(scalars, 0);
-    const column = { ...this.column("", this.#capacity, undefined), isDictionary: true };
+    const column = { ...this.column("", this.#capacity), isDictionary: true };
     return this.#form === texts ? { ...column, values: this.#texts(true) } : column;
   }
 
@@ -222,14 +175,6 @@ export class DecodedColumn {
     this.#used = 0;
     this.#isMissing?.fill(0);
     this.#scalars.fill(undefined);
-  }
-
-  /** A key may have lone surrogates, unlike the UTF-8 of a value. */
-  #readKeyText(row: number, view: DataView, start: number, end: number, bytes: Buffer): number {
-    if (end + textSlackBytes > view.byteLength) return -1;
-    return isAsciiText(view, start, end) || isPlainText(bytes, start, end)
-      ? this.#readText(row, view, start, end, false)
-      : -1;
   }
 
   #readText(row: number, view: DataView, start: number, end: number, isLatin1: boolean): number {

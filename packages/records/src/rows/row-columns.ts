@@ -40,7 +40,7 @@ export class RowColumns {
   }
 
   columns(count: number): readonly Column[] {
-    return this.#columns.map((column, n) => column.column(this.#names![n]!, count, undefined));
+    return this.#columns.map((column, n) => column.column(this.#names![n]!, count));
   }
 
   clear(): void {
