@@ -1,6 +1,6 @@
 /** Measures jobs that spend their time in the user's own algorithms, against plain scripts with the same functions. */
 import { createHash } from "node:crypto";
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, parse } from "node:path";
 import { from } from "fanfold";
 import { commandIn, repositoryRoot } from "./contender.js";
@@ -19,45 +19,41 @@ const inputs: Readonly<Record<string, readonly AlgorithmFile[]>> = {
   embeddings: ["people.csv"],
 };
 
+/** Makes a job's file and its inputs. Returns their folder, and the arguments of `fanfold run` there. */
+export function algorithmJob(
+  name: string,
+  { dir: root, seed, scale }: BenchOptions,
+): { readonly dir: string; readonly words: readonly string[] } {
+  const [dir, files] = [join(root, `algorithms-${scale}-${seed}`), inputs[name]!];
+  cpSync(join(repositoryRoot, "bench/speed/jobs/algorithms"), dir, { recursive: true });
+  for (const file of files) makeAlgorithmFile(dir, file, seed, Number(scale));
+  writeFileSync(join(dir, `${name}.mjs`), `export { ${name} as default } from "./jobs.mjs";\n`);
+  return { dir, words: [`${name}.mjs`, ...files.map((file) => `--input=${parse(file).name}=${file}`)] };
+}
+
+async function run(dir: string, ...words: readonly string[]): Promise<CommandRun> {
+  const ended = await runCommand([process.execPath, ...words], dir);
+  if (ended.exitCode !== 0) throw new Error(ended.complaint);
+  return ended;
+}
+
 /** @throws Error if a command fails, or two answers differ */
 export async function measureAlgorithms(
   options: BenchOptions,
   onRun: (text: string) => void,
 ): Promise<string> {
-  const { seed, scale, workers, memory, only, repeats, checkout = repositoryRoot } = options;
-  const dir = join(options.dir, `algorithms-${scale}-${seed}`);
-  mkdirSync(dir, { recursive: true });
-  cpSync(join(repositoryRoot, "bench/speed/jobs/algorithms"), dir, { recursive: true });
-  const run = async (...words: readonly string[]): Promise<CommandRun> => {
-    const ended = await runCommand([process.execPath, ...words], dir);
-    if (ended.exitCode !== 0) throw new Error(ended.complaint);
-    return ended;
-  };
+  const { workers, memory, only, repeats, checkout = repositoryRoot } = options;
+  const flags = ["--out=out", `--workers=${workers}`, "--quiet", ...(memory ? [`--memory=${memory}`] : [])];
   const rows: string[][] = [];
   let product = 1;
-  for (const [name, files] of Object.entries(inputs).filter(([name]) => isChosen(name, only))) {
+  for (const name of Object.keys(inputs).filter((each) => isChosen(each, only))) {
     onRun(name);
-    for (const file of files) makeAlgorithmFile(dir, file, seed, Number(scale));
-    writeFileSync(join(dir, `${name}.mjs`), `export { ${name} as default } from "./jobs.mjs";\n`);
-    const flags = [
-      ...files.map((file) => `--input=${parse(file).name}=${file}`),
-      ...(memory ? [`--memory=${memory}`] : []),
-    ];
+    const { dir, words } = algorithmJob(name, options);
     const [jobs, scripts]: [CommandRun[], CommandRun[]] = [[], []];
     for (let repeat = 0; repeat < repeats; repeat++) {
       for (const old of ["out", "answer"]) rmSync(join(dir, old), { recursive: true, force: true });
-      jobs.push(
-        await run(
-          commandIn(checkout),
-          "run",
-          `${name}.mjs`,
-          ...flags,
-          "--out=out",
-          `--workers=${workers}`,
-          "--quiet",
-        ),
-      );
-      scripts.push(await run("scripts.mjs", name, "answer"));
+      jobs.push(await run(dir, commandIn(checkout), "run", ...words, ...flags));
+      scripts.push(await run(dir, "scripts.mjs", name, "answer"));
     }
     if (!(await isSameAnswer(join(dir, "out/result"), readFileSync(join(dir, "answer")))))
       throw new Error(`The answers of ${name} differ.`);

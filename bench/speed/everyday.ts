@@ -31,8 +31,7 @@ export async function measureEveryday(
   options: BenchOptions,
   progress: (text: string) => void,
 ): Promise<string> {
-  const dir = resolve(options.dir, `everyday-${options.scale}`);
-  const contenders = prepare(dir, options, progress);
+  const { dir, contenders } = everydayProject(options, progress);
   const names = printed(
     dir,
     "-e",
@@ -53,8 +52,12 @@ export async function measureEveryday(
   ].join("\n\n");
 }
 
-/** Makes a project with the programs, their packages and their inputs. Returns the contenders that can run. */
-function prepare(dir: string, options: BenchOptions, progress: (text: string) => void): string[] {
+/** Makes a project with the programs, their packages and their inputs. Returns it with the contenders that can run. */
+export function everydayProject(
+  options: BenchOptions,
+  progress: (text: string) => void,
+): { readonly dir: string; readonly contenders: readonly string[] } {
+  const dir = resolve(options.dir, `everyday-${options.scale}`);
   cpSync(join(repositoryRoot, "bench/speed/jobs/everyday"), dir, { recursive: true });
   const modules = join(dir, "node_modules");
   rmSync(modules, { recursive: true, force: true });
@@ -86,7 +89,7 @@ function prepare(dir: string, options: BenchOptions, progress: (text: string) =>
   writeFileSync(join(dir, "scale"), options.scale);
   if (!existsSync(join(dir, "complete")) || !existsSync(join(dir, "tiny.csv")))
     writeFileSync(join(dir, "complete"), printed(dir, "files.mjs"));
-  return contenders;
+  return { dir, contenders };
 }
 
 function printed(cwd: string, ...words: readonly string[]): string {

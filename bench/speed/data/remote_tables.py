@@ -41,10 +41,10 @@ def write_commit(table, path):
 
 
 def files(name, count, rows, write):
-    """Returns the amounts of each file."""
+    """Returns the amounts of each file. `name` is formatted with the numbers of the file and of its folder."""
     amounts = []
     for n in range(count):
-        table, path = sales(rows), root / "lake" / name.format(n)
+        table, path = sales(rows), root / "lake" / name.format(n, n // 300)
         path.parent.mkdir(parents=True, exist_ok=True)
         write(table, path)
         amounts.append(table["amount"].to_pylist())
@@ -65,11 +65,13 @@ def make():
     commits = files("commits", 200, 40, write_commit)
     hours = files("hours/{:04}.csv", 24, 500, pa.csv.write_csv)
     large = files("large.csv", 1, 1_000_000, pa.csv.write_csv)
+    tree = files("tree/{1:03}/{0:05}.jsonl.gz", 30_000, 5, write_gzip)
     (root / "lake/towns.csv").write_text("shop,town,floors\nshop-0,Ulm,2\n")
     (root / "answers.json").write_text(json.dumps({
         "small-files": [SHOPS, total(small)],
         "gzip-files": [SHOPS, total(logs)],
         "limit": [5, sum(logs[0][:5])],
+        "long-listing": [5, total(tree[:1])],
         "two-columns": [SHOPS, total(columns)],
         "count": [1, 50_000],
         "two-folders": [SHOPS, total(days[803:805])],

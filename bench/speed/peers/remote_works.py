@@ -29,6 +29,7 @@ works = {
     "small-files": lambda: totals(csv("small/*.csv")),
     "gzip-files": lambda: totals(scan(pl.scan_ndjson, "logs/*.gz")),
     "limit": lambda: scan(pl.scan_ndjson, "logs/*.gz").head(5),
+    "long-listing": lambda: scan(pl.scan_ndjson, "tree/*/*.gz").head(5),
     "two-columns": lambda: totals(scan(pl.scan_parquet, "columns/")),
     "count": lambda: scan(pl.scan_parquet, "vectors/").select(amount=pl.len()),
     "two-folders": lambda: totals(

@@ -8,6 +8,7 @@ export const works = {
   "small-files": () => [totals(lake("small"))],
   "gzip-files": () => [totals(lake("logs"))],
   limit: () => [lake("logs").limit(5)],
+  "long-listing": () => [lake("tree").limit(5)],
   "two-columns": () => [totals(lake("columns"))],
   count: () => [lake("vectors").groupBy([], { amount: count() })],
   "two-folders": () => [totals(lake("days").filter((row) => row.day >= "d0803" && row.day <= "d0804"))],
