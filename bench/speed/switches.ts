@@ -34,7 +34,6 @@ const works: Readonly<Record<Switch, readonly Work[]>> = {
   "top-bound": ["clicks q12"],
   "nested-columns": ["events events/q06"],
   "shared-matches": ["algorithms polygons", "algorithms duplicates"],
-  "loop-inputs": ["algorithms kmeans"],
   "memory-segments": ["warm join", "warm grouping"],
   // It saves disk space, which `pnpm bench large` measures.
   "handed-spills": [],

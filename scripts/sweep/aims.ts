@@ -100,7 +100,6 @@ export const aims: Readonly<Partial<Record<Switch, Aim>>> = {
     isNested: true,
     job: { sourceBytes: [1e8, 1e3] },
   },
-  "loop-inputs": { steps: [loop], formats: ["jsonl", "parquet"], isNested: true, job: {} },
   "handed-spills": {
     rowsMin: 400,
     steps: [orderBy, distinct, distinctOn, window, countAndSum, groupBy(2, "count"), loop, ...joins],

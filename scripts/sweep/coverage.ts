@@ -14,11 +14,10 @@ const withUndecodedPairs: readonly Switch[] = [
   "object-cache",
 ];
 
-/** The paths that only some readers have. A kernel maps flat records, which a loop does not keep. */
+/** The paths that only some readers have. */
 const readersOf: Readonly<Partial<Record<Switch, readonly string[]>>> = {
   "json-paths": ["nested JSON"],
   "parse-late": ["nested JSON"],
-  "loop-inputs": ["nested JSON", "Parquet"],
   "parquet-paths": ["Parquet"],
   "text-bytes": ["Parquet", "flat text"],
   "skip-data": ["Parquet"],

@@ -35,7 +35,6 @@ export const switches = [
   "top-bound",
   "nested-columns",
   "shared-matches",
-  "loop-inputs",
   "memory-segments",
   "handed-spills",
   "own-rows",
@@ -57,7 +56,7 @@ export const switches = [
 export type Switch = (typeof switches)[number];
 
 /** Names of optimizations that a release had. They are accepted, and have no effect. */
-const removed: readonly string[] = ["typed-rows"];
+const removed: readonly string[] = ["typed-rows", "loop-inputs"];
 
 const holder = globalThis as { process?: { env: Readonly<Record<string, string | undefined>> } };
 

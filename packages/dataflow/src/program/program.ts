@@ -256,8 +256,6 @@ export interface MapProgram extends ProgramParts<MapChain> {
   readonly scan?: ScanRequest;
   /** Set if no step drops rows before the shuffle. */
   readonly keepsRows?: boolean | undefined;
-  /** Set if later rounds of a loop may read the same records. It identifies the input and the scan. */
-  readonly loopScan?: string | undefined;
   /**
    * Set if a single `map` function does all of the task's work, apart from the filters in `selection`. If it is a
    * built-in mapper, a WebAssembly kernel can run in its place.

@@ -1,5 +1,3 @@
-/** Makes the program of a pipeline's stage: its shuffles, and the chain of its operators. */
-import { inspect } from "node:util";
 import {
   type AnyJob,
   identity,
@@ -85,9 +83,6 @@ export function programOfStage(
     const filters = filtersOf(work, place);
     const map = onlyMapperOf(work, place, filters.length);
     const reader = watchedReader(pipeline, head);
-    const isInLoop = [...work.parents.keys(), ...stage.exchanges.map(({ by, of }) => by ?? of)].some(
-      (id) => pipeline.steps[id]!.round !== undefined,
-    );
     const open = (task: Parameters<Program["open"]>[0]): MapChain => ({
       ...new StageChain(place, work, values, task).ofSplit(map === undefined ? [] : filters),
       ...(map && filters.length === 0 && !groupsGuessedRows(place, reader) && { map }),
@@ -98,10 +93,6 @@ export function programOfStage(
       reader,
       keepsRows: stage.keepsRows,
       scan: { ...scanOf(stage), isLimited: feedsOnlyLimits(work, place) },
-      loopScan:
-        isInLoop && nestedFormats.includes(reader.kind) && !isSwitchedOff("loop-inputs")
-          ? inspect([head.source, scanOf(stage)], wholly)
-          : undefined,
       map,
       open,
     };
@@ -158,9 +149,6 @@ function isStraight({ heads, parents, outputs }: StageWork, { pipeline: { steps 
     [...own, ...served].every(({ mayModify }) => mayModify === undefined)
   );
 }
-
-const nestedFormats: readonly string[] = ["jsonLines", "parquet", "arrow"];
-const wholly = { depth: null, maxArrayLength: null, maxStringLength: null } as const;
 
 /** How many times larger a side value usually is in memory than in its segments. */
 const sideFactor = 4;

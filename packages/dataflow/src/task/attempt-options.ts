@@ -10,12 +10,10 @@ import type { SegmentSlice } from "../segment/block-reader.js";
 import type { Compression, SegmentSummary } from "../segment/segment-writer.js";
 import type { SortedRows } from "../shuffle/held-rows.js";
 import type { OutputFile } from "./attempt-outputs.js";
-import type { LoopInputs } from "./loop-inputs.js";
 import type { SkipListener, SkipSummary } from "./skips.js";
 
 export interface AttemptOptions<P extends Program = Program> extends AttemptSettings {
   readonly program: P;
-  readonly loopInputs?: LoopInputs | undefined;
 }
 
 /** How a task divides its shuffle output into partitions. */

@@ -158,7 +158,7 @@ export class Attempt implements RunningTask {
     this.merges = ports.merges;
     this.path = taskPathOf(program, options);
     this.memory = budgetOf(options);
-    this.memory.reserveBytes((program.sideBytes ?? 0) + (options.loopInputs?.bytes ?? 0));
+    this.memory.reserveBytes(program.sideBytes ?? 0);
     this.outputs = new AttemptOutputs(program.outputs, ports.sinks, options.outputDir, this.memory);
     this.flow = new TaskFlow(this, options, ports.calls);
     this.pace = new Pace(options.isGuest ? { ...options, backlog: this.flow.backlog } : options, () =>

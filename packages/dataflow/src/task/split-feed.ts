@@ -61,16 +61,11 @@ export class SplitFeed implements Feed {
 
   async run(): Promise<void> {
     const { skips, sample, pace, memory, flow } = this.#attempt;
-    const { split, program, loopInputs } = this.#options;
-    const read = (): AsyncIterable<RecordBatch> =>
-      this.#source.batches(split, memory, this.#takesOffers() ? this.#offer : undefined);
-    const kept =
-      program.loopScan === undefined || sample !== undefined
-        ? undefined
-        : loopInputs?.batches(program.loopScan, split, read);
+    const { split } = this.#options;
     const lines = skips === undefined || sample !== undefined ? undefined : this.#source.lineNumbers?.(split);
     try {
-      for await (const batch of kept ?? (flow.isActive ? flow.whileWanted(read()) : read())) {
+      const batches = this.#source.batches(split, memory, this.#takesOffers() ? this.#offer : undefined);
+      for await (const batch of flow.isActive ? flow.whileWanted(batches) : batches) {
         if (batch.badFile !== undefined) this.#attempt.skipped.addFile(batch.path, batch.badFile);
         if (this.#failure !== undefined) throw this.#failure.error;
         if (batch !== this.#offered)

@@ -7,7 +7,6 @@ import { budgetOf } from "../attempt-settings.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import type { Compiled, StageOfTask } from "../stage/compile.js";
 import type { Partitioning } from "./attempt-options.js";
-import { LoopInputs } from "./loop-inputs.js";
 import type { TaskOptions } from "./run-task.js";
 import { startWarnings } from "./start-warnings.js";
 
@@ -27,24 +26,6 @@ export interface TaskInputs extends Partitioning {
   readonly canFallBack?: boolean | undefined;
 }
 
-/** The state that the tasks of one job share within a process. */
-interface JobState {
-  readonly jobId: string;
-  readonly loopInputs: LoopInputs;
-}
-
-const states = new WeakMap<Compiled, JobState>();
-
-function stateOf(compiled: Compiled, settings: AttemptSettings): JobState {
-  const { jobId } = settings;
-  if (states.get(compiled)?.jobId !== jobId)
-    states.set(compiled, {
-      jobId,
-      loopInputs: new LoopInputs(budgetOf(settings).bytes),
-    });
-  return states.get(compiled)!;
-}
-
 export function taskOptionsOf(
   compiled: Compiled,
   settings: AttemptSettings,
@@ -55,7 +36,7 @@ export function taskOptionsOf(
   const values = inputs.segments.slice(0, stage.values?.length ?? 0);
   const valueBytesMax = budgetOf(settings).limitOf("sideValue");
   const given = { values, valueBytesMax, canFallBack, task: settings.taskIndex, tasks };
-  const [program, job] = [compiled.programOf(stage, given), stateOf(compiled, settings)];
+  const program = compiled.programOf(stage, given);
   const sampled = sampleRecordsMax === undefined ? {} : { sampleRecordsMax };
   const { input } = stage;
   const options = {
@@ -65,7 +46,6 @@ export function taskOptionsOf(
     boundaries,
     compression,
     tasks: inputs.tasks,
-    loopInputs: job.loopInputs,
     startWarnings: startWarnings(compiled, settings),
     columnNeeds:
       compiled.pipeline && input?.type === "splits"

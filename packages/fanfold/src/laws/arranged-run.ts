@@ -124,8 +124,6 @@ class ArrangedRun {
         // Use the smallest possible buffers.
         memoryBytes: 0,
       }),
-      // The records are in memory already, and the ranges do not tell their splits apart.
-      adjust: async (task) => ({ ...task, loopInputs: undefined }),
       ports: (_task, _stage, split) =>
         this.#ports(split === undefined ? [] : (this.#parts[split]?.part ?? [])),
       // The second attempt runs the tasks in reverse order, which reveals state that leaks between them.
