@@ -132,7 +132,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   words … startup   run that work, repeat by repeat, with fanfold, a plain Node program, GNU tools, DuckDB and Dask
   all               all of them (the default)
   peers             the same at the sizes of the targets, and whether those are met
-  headline          the main comparisons, and a round of PageRank: the table of bench/results.md
+  headline          the main comparisons, and a round of PageRank
   shares            where the CPU time of the headline's jobs goes, in all their processes; needs Linux's perf
   against           each job by this checkout and by the one that --checkout DIR names
   engines           a word count by Spark, by fanfold on Spark, and by fanfold's own workers

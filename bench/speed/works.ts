@@ -24,7 +24,7 @@ export interface Work {
   /** What is read beside it, always of one size. */
   readonly other?: { readonly data: DataKind; readonly bytes: number };
   readonly bytesDefault: number;
-  /** The size that the targets are for, and the tables of bench/results.md. */
+  /** The size that the targets are for. */
   readonly bytesOfTarget: number;
   readonly contenders: (options: FanfoldOptions) => readonly Contender[];
 }
