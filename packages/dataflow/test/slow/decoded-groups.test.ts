@@ -1,5 +1,5 @@
 /**
- * Groups and sorted rows that are decoded into columns, and encoded for the next shuffle.
+ * Groups and sorted rows that are decoded from one shuffle, and encoded for the next shuffle.
  * `FANFOLD_SEEDS=0-500` runs other seeds.
  */
 import { deepStrictEqual } from "node:assert";
