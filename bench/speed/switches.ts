@@ -41,7 +41,7 @@ const works: Readonly<Record<Switch, readonly Work[]>> = {
   "held-rows": ["everyday array-sort", "everyday array-window"],
   "parquet-paths": ["stored q07"],
   "json-paths": ["events events/q01"],
-  "recalled-texts": ["stations csv", "json json-template"],
+  "recalled-texts": ["sales sales"],
   "text-bytes": ["clicks q15"],
   // `pnpm bench slots` follows FANFOLD_OFF.
   "combine-partitions": [],

@@ -22,6 +22,7 @@ import { events } from "./events.js";
 import { graph } from "./graph.js";
 import { customers, orders } from "./orders.js";
 import { type RecordGenerator, recordBytesMax } from "./record-generator.js";
+import { sales } from "./sales.js";
 import { sortRecordBytes, sortRecords } from "./sort-records.js";
 import { stations } from "./stations.js";
 import { zipfText } from "./zipf-text.js";
@@ -35,6 +36,7 @@ export type DataKind =
   | "customers"
   | "graph"
   | "stations"
+  | "sales"
   | "events"
   | "documents";
 
@@ -66,6 +68,7 @@ export const generators: Readonly<Record<DataKind, (seed: number) => RecordGener
   customers,
   graph,
   stations,
+  sales,
   events,
   documents,
 };
@@ -78,6 +81,7 @@ const extensions: Readonly<Record<DataKind, string>> = {
   customers: "csv",
   graph: "txt",
   stations: "csv",
+  sales: "csv",
   events: "jsonl",
   documents: "jsonl",
 };
