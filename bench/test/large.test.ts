@@ -36,20 +36,23 @@ describe.runIf(hasDuckDb)("pnpm bench large", () => {
       { encoding: "utf8", env: { ...process.env, FANFOLD_PYTHON: python } },
     );
 
-  it("finds every work right as a job and as a script, and keeps only the data", () => {
+  it("finds every work right as a job and as a script, and keeps only the data", {
+    tags: "breadth",
+    timeout: 600_000,
+  }, () => {
     const { status, stdout, stderr } = bench("--only", "fanfold");
     expect(status, stderr).toBe(0);
     expect(stdout.match(/^\| \w+ +\| +fanfold (job|script) .* right \|$/gm)).toHaveLength(12);
     expect(readdirSync(kept)).toEqual(["large-1M-csv-1"]);
-  }, 600_000);
+  });
 
-  it("marks a wrong answer, and fails", () => {
+  it("marks a wrong answer, and fails", { tags: "breadth", timeout: 300_000 }, () => {
     const words = ["--query", "group", "--only", "script", "--seed", "2"];
     expect(bench(...words).status).toBe(0);
     // The expected answer is kept, so it no longer fits when one order is missing.
     execFileSync("sed", ["-i", "100d", join(kept, "large-1M-csv-2/orders.csv")]);
     expect(bench(...words)).toMatchObject({ status: 1, stdout: expect.stringMatching(/group .* WRONG/) });
-  }, 300_000);
+  });
 
   it("sees rows and files that are out of order, but not where a sort cuts its files", () => {
     const digestOf = (name: string, parts: readonly string[]) => {

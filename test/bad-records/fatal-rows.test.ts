@@ -25,7 +25,9 @@ const done = (): string[] => outputLines(join(dir, "out/done")).sort();
 const skipped = () =>
   outputLines(join(dir, "out/_skipped")).map((line) => JSON.parse(line) as Record<string, unknown>);
 
-it("skips several records of one task that crash or hang in flatMap, but not one that died once", async () => {
+it("skips several records of one task that crash or hang in flatMap, but not one that died once", {
+  tags: "breadth",
+}, async () => {
   const limits = ["--skip-bad-records", "2", "--stall-timeout", "2s", "--max-attempts", "1"];
   const { exitCode, stderr } = await run("flatMap", ["crash", "loop"], ...limits);
   expect(exitCode, stderr).toBe(0);
@@ -74,7 +76,9 @@ it.each(["sorted", "mapAsync"])("names the row that crashes if it may not be ski
   expect(stderr).toMatch(/error EXECUTOR_EXITED: .*at row 'crash'/);
 });
 
-it("gives onError the rows that crash or loop, and calls only those in the next run", async () => {
+it("gives onError the rows that crash or loop, and calls only those in the next run", {
+  tags: "breadth",
+}, async () => {
   const first = await run("mapAsync", ["crash", "loop"], "--set", "onError=1");
   expect(first.exitCode, first.stderr).toBe(0);
   expect(done()).toEqual([

@@ -79,7 +79,9 @@ it("restores a backup with the code of its jobs, runs those that were open, and 
   expect(overwriting.stderr).toContain("is not a backup");
 });
 
-it("recovers from one of three, asks first, finishes the running job on the same worker, and fences the old members", async () => {
+it("recovers from one of three, asks first, finishes the running job on the same worker, and fences the old members", {
+  tags: "breadth",
+}, async () => {
   await cluster.found("a", "b", "c");
   await startWorker("w1", cluster.entry, join(dir, "w1"), ["--slots", "1"]);
   const job = await NotedRounds.start(

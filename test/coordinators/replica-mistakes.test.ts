@@ -151,7 +151,7 @@ describe("a client", () => {
     expect(JSON.parse(stdout)).toEqual([]);
   });
 
-  it("still sees what a job logged before its leader was killed", async () => {
+  it("still sees what a job logged before its leader was killed", { tags: "breadth" }, async () => {
     const replicas = await Replicas.start(dir);
     await startWorker("w1", replicas.urls, join(dir, "w1"), ["--slots", "1"]);
     const cluster = ["--coordinators", replicas.urls];

@@ -133,7 +133,9 @@ it("loads late files into a table as the guide's SQL does, which a failed night 
   expect(readdirSync(join(guide.dir, "lake/orders/_delta_log"))).toHaveLength(2);
 });
 
-it("sets up a cluster that runs a job after its first coordinator has stopped", async () => {
+it("sets up a cluster that runs a job after its first coordinator has stopped", {
+  tags: "breadth",
+}, async () => {
   const [a = 0, b = 0, c = 0] = await freePorts(3);
   const guide = new GuideReader("set-up-a-cluster.md", {
     replace: { 7101: a, 7102: b, 7103: c },

@@ -12,6 +12,7 @@ if (!existsSync(library)) notTested("the search guide, whose model is not instal
 
 it.runIf(programs !== undefined && existsSync(library))(
   "follows additions, edits and deletions with the code of the example, and rewrites no other row",
+  { tags: "breadth" },
   async () => {
     const server = await PostgresServer.start({ fsync: "off" }, {}, programs);
     onTestFinished(() => server.remove());

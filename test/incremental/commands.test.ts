@@ -127,7 +127,9 @@ it.skipIf(!canMount)("calls nothing new after a run whose results did not fit in
   expect(reasonsOf(JSON.parse(stdout).stages)).toEqual(["not in the cache"]);
 });
 
-it("shares the cache between the workers of a cluster, and resumes with the steps whose code has changed", async () => {
+it("shares the cache between the workers of a cluster, and resumes with the steps whose code has changed", {
+  tags: "breadth",
+}, async () => {
   const project = new Project(files);
   const { url } = await startCoordinator(project.at("c"));
   const cluster = ["--coordinators", url];

@@ -19,10 +19,12 @@ export const installEnvironment: NodeJS.ProcessEnv = {
   TEST_NETWORK: "open",
 };
 
-export function isolateEnvironment(home: string): void {
+export function isolateEnvironment(home: string, cache: string): void {
   for (const name of Object.keys(process.env))
     if (!kept.some((names) => names.test(name))) delete process.env[name];
   Object.assign(process.env, { HOME: home, AWS_EC2_METADATA_DISABLED: "true", PYTHONUNBUFFERED: "1" });
+  // With a cache of its own, the first processes of each file would compile Fanfold and record the result again.
+  process.env["XDG_CACHE_HOME"] = cache;
   // esbuild spends a fifth of a small build on collecting garbage.
   process.env["GOGC"] = "800";
 }

@@ -4,4 +4,5 @@ import { join } from "node:path";
 import { inject } from "vitest";
 import { isolateEnvironment } from "./environment.js";
 
-isolateEnvironment(mkdtempSync(join(inject("runFolder"), "home-")));
+const runFolder = inject("runFolder");
+isolateEnvironment(mkdtempSync(join(runFolder, "home-")), join(runFolder, "cache"));

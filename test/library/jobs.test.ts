@@ -64,7 +64,9 @@ it("takes the example from a script to a job on a cluster, and to a schedule", a
   expect(outputLines(at("fixed/result"))).toEqual(["2", "2", "2"]);
 });
 
-it("explains, simulates and reuses an object of chains with a loop and an array", async () => {
+it("explains, simulates and reuses an object of chains with a loop and an array", {
+  tags: "breadth",
+}, async () => {
   define(`const { large, rest } = from("data/sales.csv").split({ large: (sale) => sale.amount > 10 });
     const factor = repeat("double", value(1), 3, (last) => last.map((n) => 2 * n));
     export default { large: large.select("amount").write(csv()),

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import { type csv, from, LocalCluster, parquet, runJob } from "fanfold";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { breadthIf } from "../tags.js";
 
 type Chain = ReturnType<typeof from<unknown>>;
 type PathOf = (file: string) => string;
@@ -98,9 +99,9 @@ function canonical(value: unknown): string {
 describe.each([
   ["script", runAsScript],
   ["job", runAsJob],
-])("failOnWarnings does not stop a %s that", (_form, run) => {
-  for (const [name, { expected, isOrdered }] of Object.entries(programs)) {
-    it(name, async () => {
+])("failOnWarnings does not stop a %s that", (form, run) => {
+  for (const [index, [name, { expected, isOrdered }]] of Object.entries(programs).entries()) {
+    it(name, breadthIf(form === "job" && index % 5 !== 0), async () => {
       const comparable = (rows: unknown[]): string[] =>
         isOrdered ? rows.map(canonical) : rows.map(canonical).sort();
       const rows = await run(name);

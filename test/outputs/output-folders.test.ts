@@ -250,7 +250,7 @@ describe.skipIf(!canMount)("a full disk", () => {
     expect(run(60_000)).toMatchObject({ stdout: "", stderr: "", status: 0 });
   });
 
-  it("is foreseen at the first spill if no step can drop rows", () => {
+  it("is foreseen at the first spill if no step can drop rows", { tags: "breadth" }, () => {
     mkdirSync(join(dir, "small"));
     writeFileSync(
       join(dir, "sort.mjs"),

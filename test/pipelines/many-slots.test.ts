@@ -104,7 +104,9 @@ it("a few rows on many slots may go on to several shuffles", async () => {
   );
 });
 
-it("an incremental run reuses repartitioned rows and pieces, and follows a change", async () => {
+it("an incremental run reuses repartitioned rows and pieces, and follows a change", {
+  tags: "breadth",
+}, async () => {
   const outputs = `rows.repartition().orderBy("status").write(csv())`;
   const options = {
     workers: 2,
@@ -123,7 +125,9 @@ it("an incremental run reuses repartitioned rows and pieces, and follows a chang
   expect(idsOf(await from(at("out/result")).toArray())).toEqual(idsOf(byStatus).filter((id) => id > 0));
 });
 
-it("repartitioned, combined and split partitions keep their order while a worker and the leader are killed", async () => {
+it("repartitioned, combined and split partitions keep their order while a worker and the leader are killed", {
+  tags: "breadth",
+}, async () => {
   const replicas = await Replicas.start(dir);
   await replicas.leader();
   const [first] = await Promise.all(

@@ -241,7 +241,7 @@ describe.skipIf(!hasPostgres)("what a job says", () => {
     expect(await totals()).toHaveLength(50);
   });
 
-  it("warns of an option that a sink does not know, also with --quiet", async () => {
+  it("warns of an option that a sink does not know, also with --quiet", { tags: "breadth" }, async () => {
     await server.query(
       "DROP TABLE IF EXISTS few, many; CREATE TABLE few (id int); CREATE TABLE many (id int)",
     );

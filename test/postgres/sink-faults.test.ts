@@ -100,7 +100,9 @@ describe.skipIf(!hasPostgres)("a sink that waits", () => {
     expect(await server.query(`SELECT n FROM ${table}`)).toEqual(step === "prepare" ? [{ n: 1 }] : []);
   });
 
-  it("names a transaction that was left behind, even after a restart, and how to end it", async () => {
+  it("names a transaction that was left behind, even after a restart, and how to end it", {
+    tags: "breadth",
+  }, async () => {
     await server.query("CREATE TABLE latest (n int)");
     const sink = postgresSink({ table: "latest", replace: true });
     await sink.prepare(jobOf("killed"), [{ n: 1 }]);

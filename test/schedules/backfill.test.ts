@@ -9,7 +9,9 @@ import { patiently, Replicas } from "../harness/replicas.js";
 
 const patient = { timeout: 240_000, interval: 200 };
 
-it("appends each of 30 days once across a change of the clocks, though the leader and a worker are killed", async () => {
+it("appends each of 30 days once across a change of the clocks, though the leader and a worker are killed", {
+  tags: "breadth",
+}, async () => {
   const dir = tempFolder();
   const at = (name: string): string => join(dir, name);
   // The first and the last folder are outside the backfill.

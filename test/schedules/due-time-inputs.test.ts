@@ -94,7 +94,9 @@ it("makes the same reads with ten days of history as with 1,000", async () => {
   expect(reads[1]).toEqual(reads[0]);
 });
 
-it("fails while a folder is missing, and resumes with the files of its own day", async () => {
+it("fails while a folder is missing, and resumes with the files of its own day", {
+  tags: "breadth",
+}, async () => {
   await startCluster(["w1", "w2"]);
   write(`logs/day=${dayAt(-9)}/a.jsonl`, '{"of":"old"}\n');
   write("other/day=2020-01-01/a.jsonl", '{"of":"old"}\n');

@@ -149,7 +149,9 @@ it("a clock that is off is named in the log, the overview, the metrics and the c
   expect(await metricsOf(url.replace("ws:", "http:"))).toMatch(/^fanfold_clock_skew_seconds 30\d/m);
 });
 
-it("a new secret and a new authority are taken without a restart, and the old ones are refused", async () => {
+it("a new secret and a new authority are taken without a restart, and the old ones are refused", {
+  tags: "breadth",
+}, async () => {
   const dir = tempFolder();
   for (const set of ["old", "new"]) {
     await fanfold(["certs", "create", "a", "--secret", "--dir", join(dir, set)]);

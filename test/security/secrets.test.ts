@@ -147,7 +147,9 @@ it.each([
   expect(refused).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(message) });
 });
 
-it("reuses the tasks of an incremental run until a file of the settings changes, and runs a schedule without the file", async () => {
+it("reuses the tasks of an incremental run until a file of the settings changes, and runs a schedule without the file", {
+  tags: "breadth",
+}, async () => {
   mkdirSync(at("project/src"), { recursive: true });
   writeFileSync(at("project/fanfold.config.json"), JSON.stringify({ files: ["suffix.txt"] }));
   writeFileSync(

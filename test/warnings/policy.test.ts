@@ -94,7 +94,9 @@ it("stops at the warning of a reused task", async () => {
   expect((await run(...incremental)).stderr).toMatch(/(?=.*\[ROW_NOT_DATA\])(?=.*[12] reused)/s);
 });
 
-it("on a cluster, stops a submitted job, its resume and a schedule, and names a variable that stays behind", async () => {
+it("on a cluster, stops a submitted job, its resume and a schedule, and names a variable that stays behind", {
+  tags: "breadth",
+}, async () => {
   const { url } = await startCoordinator(at("c"));
   await startWorker("w1", url, at("w1"));
   const env = { FANFOLD_COORDINATORS: url, DRY_RUN: "a-private-value" };
@@ -122,7 +124,7 @@ it("on a cluster, stops a submitted job, its resume and a schedule, and names a 
   expect([sent.exitCode, sent.stderr]).toEqual([0, expect.not.stringContaining("VARIABLE_")]);
 });
 
-it("stops at cached results of other code", async () => {
+it("stops at cached results of other code", { tags: "breadth" }, async () => {
   const cached = (result: string, version: number) =>
     writeJob(`from([1]).mapAsync("call", async (n) => ${result}, { cache: { version: "${version}" } })`);
   const strict = () => run("--force", "--fail-on-warnings", "--cache-dir", at("cache"));

@@ -60,7 +60,9 @@ async function clusterIn(cwd: string) {
   };
 }
 
-it("names a worker on which a listing, a task, a commit or the disk hangs, and finishes the job on another", async () => {
+it("names a worker on which a listing, a task, a commit or the disk hangs, and finishes the job on another", {
+  tags: "breadth",
+}, async () => {
   const hangs = [
     preloadFor("statSync", "in.txt$", "serve-storage"),
     preloadFor("openSync", "in.txt$", "executor"),
