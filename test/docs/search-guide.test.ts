@@ -12,7 +12,7 @@ if (!existsSync(library)) notTested("the search guide, whose model is not instal
 
 it.runIf(programs !== undefined && existsSync(library))(
   "follows additions, edits and deletions with the code of the example, and rewrites no other row",
-  { tags: "breadth" },
+  { tags: "breadth", timeout: 180_000 },
   async () => {
     const server = await PostgresServer.start({ fsync: "off" }, {}, programs);
     onTestFinished(() => server.remove());
@@ -46,5 +46,4 @@ it.runIf(programs !== undefined && existsSync(library))(
         readFileSync(new URL(`../../examples/search-index/${name}`, import.meta.url), "utf8"),
       );
   },
-  180_000,
 );

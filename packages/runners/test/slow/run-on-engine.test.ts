@@ -380,7 +380,7 @@ it("fails a task whose code exits with 0", async () => {
   expect(stages.at(-1)).toEqual([1, 0]);
 });
 
-it("skips a record that shows no progress for the stall timeout", async () => {
+it("skips a record that shows no progress for the stall timeout", { tags: "breadth" }, async () => {
   const [inputs, out] = [inputOf("stalling", { "a.txt": "one\nloop\n" }), join(dir, "stalled")];
   await runOnEngine(words, standInEngine(), {
     inputs,
