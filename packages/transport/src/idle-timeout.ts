@@ -4,18 +4,23 @@
  */
 import type { Cancel, Clock } from "./surroundings.js";
 
-/** Calls back once when nothing has moved for `limitMs`, that is, `movedBytes` has not changed in that time. */
+/**
+ * Calls back once when nothing has moved for `limitMs`, that is, `movedBytes` has not changed in that time.
+ * It waits in two halves: after a pause of this process, a timer fires before the answer that has arrived is read.
+ */
 export function afterIdle(clock: Clock, limitMs: number, movedBytes: () => number, call: () => void): Cancel {
   let knownBytes = movedBytes();
+  let wasIdle = false;
   const look = (): void => {
     const bytes = movedBytes();
-    if (bytes === knownBytes) {
+    const isIdle = bytes === knownBytes;
+    if (isIdle && wasIdle) {
       call();
       return;
     }
-    knownBytes = bytes;
-    cancel = clock.after(limitMs, look, true);
+    [knownBytes, wasIdle] = [bytes, isIdle];
+    cancel = clock.after(limitMs / 2, look, true);
   };
-  let cancel = clock.after(limitMs, look, true);
+  let cancel = clock.after(limitMs / 2, look, true);
   return () => cancel();
 }
