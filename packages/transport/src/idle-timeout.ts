@@ -4,23 +4,23 @@
  */
 import type { Cancel, Clock } from "./surroundings.js";
 
-/**
- * Calls back once when nothing has moved for `limitMs`, that is, `movedBytes` has not changed in that time.
- * It waits in two halves: after a pause of this process, a timer fires before the answer that has arrived is read.
- */
+/** Calls back once when nothing has moved for `limitMs`, that is, `movedBytes` has not changed in that time. */
 export function afterIdle(clock: Clock, limitMs: number, movedBytes: () => number, call: () => void): Cancel {
   let knownBytes = movedBytes();
-  let wasIdle = false;
   const look = (): void => {
     const bytes = movedBytes();
-    const isIdle = bytes === knownBytes;
-    if (isIdle && wasIdle) {
+    if (bytes === knownBytes) {
       call();
       return;
     }
-    [knownBytes, wasIdle] = [bytes, isIdle];
+    knownBytes = bytes;
+    cancel = wait();
+  };
+  // A pause of this process can use up only one half. A single timer would fire before a waiting answer is read.
+  const wait = (): Cancel => clock.after(limitMs / 2, secondHalf, true);
+  const secondHalf = (): void => {
     cancel = clock.after(limitMs / 2, look, true);
   };
-  let cancel = clock.after(limitMs / 2, look, true);
+  let cancel = wait();
   return () => cancel();
 }

@@ -18,6 +18,18 @@ it("calls back once after a silence of the limit, which moving bytes interrupt",
   expect(vi.getTimerCount()).toBe(0);
 });
 
+it("waits for a whole further limit if bytes have moved at the start, as a request does", () => {
+  vi.useFakeTimers();
+  const call = vi.fn();
+  let bytes = 0;
+  afterIdle(clock, 4_000, () => bytes, call);
+  bytes += 1;
+  vi.advanceTimersByTime(7_999);
+  expect(call).not.toHaveBeenCalled();
+  vi.advanceTimersByTime(1);
+  expect(call).toHaveBeenCalledOnce();
+});
+
 it("does not take a pause of its own process for silence", async () => {
   const call = vi.fn();
   const cancel = afterIdle(clock, 20, () => 0, call);
