@@ -167,7 +167,7 @@ async function checkNeedsNoFolder(jobFile: string, options: SubmitOptions, toStd
   }
   throw new FanfoldError(
     "USAGE",
-    "--out <dir> is required, as the job writes files. To print its rows instead, use --out -",
+    "--out <dir> is required, as the job writes files. To print them instead, use --out -",
   );
 }
 
@@ -370,7 +370,7 @@ function checkJoinable(names: readonly string[]): void {
   ]) {
     const tables = names.filter((name) => format.extensions.some((extension) => name.endsWith(extension)));
     if (tables.length < 2) continue;
-    const message = `The job wrote ${tables.length} ${format.name} files, which cannot be concatenated: give --out a folder, or add --reducers 1.`;
+    const message = `The job wrote ${tables.length} ${format.name} files, which cannot be concatenated: give --out a folder. To get one file, use write(…, { files: 1 }) in a chain or pipeline, or --reducers 1 for a job with reduce.`;
     throw new FanfoldError("USAGE", message);
   }
 }

@@ -3,6 +3,7 @@ import { FanfoldError } from "@fanfold/job";
 import { checkClusterSnapshot } from "@fanfold/protocol";
 import { CoordinatorClient } from "fanfold";
 import { type ClusterOptions, targetOf } from "../connection/target.js";
+import { counted } from "../display/figures.js";
 import { terminalSafe } from "../display/terminal-safe.js";
 import { writeSnapshotFile } from "../files/snapshot-file.js";
 
@@ -44,7 +45,7 @@ export async function takeSnapshot(options: SnapshotCommandOptions): Promise<voi
     };
     if (options.json) process.stdout.write(`${JSON.stringify(summary, null, 2)}\n`);
     else {
-      const text = `${options.out}: ${picture.parts.length} nodes, ${inFlight} messages in flight, taken in ${tookMs} ms`;
+      const text = `${options.out}: ${counted(picture.parts.length, "node")}, ${counted(inFlight, "message")} in flight, taken in ${tookMs} ms`;
       process.stdout.write(`${terminalSafe(text)}\n`);
     }
   } finally {
