@@ -80,7 +80,7 @@ export interface OutputSite {
   readonly files: InputFiles;
   readonly staging: SiteStaging;
   readonly lock: SiteLock;
-  /** A store downloads a long manifest only if its version differs from the `known` one. */
+  /** A store with conditional writes downloads a long manifest only if its version differs from the `known` one. */
   findManifest(name: string, known?: FoundManifest): Promise<FoundManifest | undefined>;
   /** Whether nothing of the job is left. It is cheaper than removing what is not there. */
   isClearOf?(jobId: string): Promise<boolean>;

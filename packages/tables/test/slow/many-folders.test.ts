@@ -176,11 +176,13 @@ async function runInSmallHeap(program: string, ...args: string[]): Promise<unkno
     banner: { js },
     external: ["lz4-napi", "@aws-sdk/*", "@azure/*", "google-auth-library"],
   });
-  const { stdout } = await promisify(execFile)(process.execPath, [
-    "--max-old-space-size=64",
-    outfile,
-    ...args,
-  ]);
+  const { stdout } = await promisify(execFile)(
+    process.execPath,
+    ["--max-old-space-size=64", outfile, ...args],
+    {
+      timeout: 600_000,
+    },
+  );
   return JSON.parse(stdout);
 }
 

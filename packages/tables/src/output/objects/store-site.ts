@@ -1,5 +1,5 @@
 /** An output in an object store. Every change needs a lease (`leased-store.ts`). */
-import { isPortableName } from "@fanfold/job";
+import { isPortableName, isSwitchedOff } from "@fanfold/job";
 import {
   changesAtATime,
   type Files,
@@ -44,9 +44,11 @@ export function storeSite(out: string, store: ObjectStore, key: string): OutputS
       void (await replaceManifest(store, { key, name, jobId, mayBeUndone: true }, text, holds)),
     removeFiles: async (names, holds) => void (await removeBelow(store, key, names, holds)),
     async findManifest(name, known) {
-      if ((known?.bytes ?? 0) > smallBytes) {
-        const { version } = (await store.find(below(key, name))) ?? {};
-        if (version === undefined || version === known!.version) return version ? known : undefined;
+      // A custom store that takes no conditions may give every object the same version.
+      if ((known?.bytes ?? 0) > smallBytes && store.writeIf !== undefined && !isSwitchedOff("commit-reads")) {
+        const current = await store.find(below(key, name));
+        if (current === undefined) return undefined;
+        if (current.version !== "" && current.version === known!.version) return known;
       }
       const found = await startOf(store, below(key, name), manifestChunkBytes);
       if (found === undefined) return undefined;
