@@ -206,9 +206,12 @@ export async function store(
     return { path, reader: readerOf(fieldsCode(declared)), rows };
   }
   // These readers choose the types, so the questions are about the rows that they give without any fast path.
-  // A guess may refuse a header with a number, because it looks like data.
+  // A header with a number may be refused as data, unless `skip: 0` confirms it.
   const isAmbiguous = format.reader === "csv" && table.columns.some(({ name }) => /^\d+$/.test(name));
-  const reader = turn % 4 === 1 && !isAmbiguous ? guessOf(table, format, turn % 8 === 5) : readerOf("");
+  const reader =
+    turn % 4 === 1 && !isAmbiguous
+      ? guessOf(table, format, turn % 8 === 5)
+      : readerOf(isAmbiguous ? "skip: 0" : "");
   const rows = (await readPlainly(path, reader)).map((row) => ({ ...row }));
   const integers = table.columns.filter(({ type }) => type.code === '"int32"');
   const [read, written] = [rows, table.rows].map((own) =>

@@ -22,8 +22,10 @@ const head = `import { createHash } from "node:crypto";
     const save = async () => {
       await rowsOf().save("out/", writer, { ...options, ...(options.skipBadRecords && { onSkipped }), onWarning() {} });
       const hash = createHash("sha256");
+      // The last release wrote an output without rows with no types and no CSV header.
+      const hasRows = JSON.parse(readFileSync("out/_SUCCESS", "utf8")).files.some(({ name, records }) => !name.startsWith("_") && records !== 0);
       for (const name of readdirSync("out", { recursive: true }).filter((each) => /^[^_]*part-/.test(each)).sort())
-        hash.update(name).update(readFileSync("out/" + name));
+        hash.update(name).update(hasRows ? readFileSync("out/" + name) : "");
       return "saved " + hash.digest("hex") + " " + skipped.sort();
     };
     console.log(code, await save().catch((error) => error.code ?? Promise.reject(error)));
