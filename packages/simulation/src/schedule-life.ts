@@ -18,6 +18,8 @@ const periodMs = 4_000;
 const faultsMs = 5 * periodMs;
 /** A clock is wrong by up to this much, and so can go back over several due times. */
 const clockErrorMsMax = 1.5 * periodMs;
+/** The times of jobs do not follow a step under 100 ms, which the leader takes for noise. With larger steps, they can be checked exactly. */
+const clockErrorUnitMs = 107;
 const clockStepEveryMs = { least: 300, most: 4_000 } as const;
 /** After the faults, this many runs in a row must start on time and succeed. */
 const calmRuns = 3;
@@ -75,7 +77,8 @@ export class ScheduleLife {
       const { name } = chance.happens(0.5)
         ? chance.pick(coordinators)
         : (this.#cluster.believedLeader ?? coordinators[0]!);
-      const errorMs = Math.round(chance.between(-clockErrorMsMax, clockErrorMsMax));
+      const drawnMs = chance.between(-clockErrorMsMax, clockErrorMsMax);
+      const errorMs = Math.trunc(drawnMs / clockErrorUnitMs) * clockErrorUnitMs;
       world.note(`the clock of ${name} is ${errorMs} ms ahead`);
       world.clockErrorsMs.set(name, errorMs);
       world.after(chance.between(clockStepEveryMs.least, clockStepEveryMs.most), step);
