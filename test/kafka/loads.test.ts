@@ -9,7 +9,7 @@ import { FanfoldProcess, fanfold, token } from "../harness/fanfold-process.js";
 import { patiently, Replicas } from "../harness/replicas.js";
 import { rowsOf, succeeded } from "../loading/lake.js";
 import { hasPostgres, leftoversQuery, PostgresServer } from "../postgres/postgres-server.js";
-import { sampled } from "../sweeps.js";
+import { sweep, testSeed } from "../sweeps.js";
 import { canTestKafka, runArguments, sorted, TopicLoad } from "./topic-load.js";
 
 let cluster: KafkaCluster;
@@ -18,8 +18,6 @@ const outputs =
   '{ orders: rows.write(delta({ fields })), copy: rows.write(postgresSink({ table: "orders" })), rows }';
 const commitOfTable = /orders\/_delta_log\/\d+\.json$/;
 const patient = { timeout: 120_000, interval: 200 };
-/** More than the number of renames and links of a run. */
-const stepsMax = 22;
 
 async function newLoad(): Promise<TopicLoad> {
   const load = await new TopicLoad(cluster).define("fields, splits: 3", outputs).create(3);
@@ -73,17 +71,17 @@ it.skipIf(!canTest)(
   },
 );
 
-describe.skipIf(!canTest)("a load", { timeout: 900_000, tags: "breadth" }, () => {
+describe.skipIf(!canTest)("a load", { timeout: 1_800_000, tags: "breadth" }, () => {
   it("is completed by the next run after a kill before each step", async () => {
     const load = await newLoad();
-    for (const step of sampled(
-      Array.from({ length: stepsMax }, (_, index) => index + 1),
-      6,
-    )) {
+    const stride = sweep({ sample: 6, full: 1 });
+    // A step is a rename or a link. The kills go on until a run has fewer steps.
+    for (let step = 1 + (testSeed % stride), isKilled = true; isKilled; step += stride) {
       await arrive(load);
       const { exitCode, stderr } = await load.start([], { kill: step }).finished;
       expect([null, 0], stderr).toContain(exitCode);
-      if (step === 1 || step === stepsMax) expect(exitCode === null).toBe(step === 1);
+      isKilled = exitCode === null;
+      if (step <= 20) expect(isKilled, `step ${step}`).toBe(true);
       await arrive(load);
       await load.run();
       await expectEachOnce(load);
