@@ -1,5 +1,5 @@
 /** Pictures of real clusters, taken while they work and while parts of them die. */
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Coordinator, type NodeLog } from "@fanfold/coordinator";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -123,20 +123,25 @@ describe("fanfold snapshot", () => {
       "1M",
       "--quiet",
     ];
-    const job = new FanfoldProcess([...words, "--reducers", "6", "--coordinators", urls]);
-    const { paths } = await picturesDuring(job, (path) =>
-      fanfold(["snapshot", "--out", path, "--coordinators", urls]),
-    );
-    expect((await job.finished).exitCode).toBe(0);
-    const pictures = await Promise.all(paths.map((path) => inspected(path)));
+    const pictures: Inspected[] = [];
+    const isBusy = ({ picture }: Inspected) =>
+      picture.parts.some(({ state }) => (state.attempts ?? []).length > 0);
+    // On a loaded machine, all tasks of a job can fall between two pictures.
+    for (let runs = 0; runs < 5 && !pictures.some(isBusy); runs += 1) {
+      const job = new FanfoldProcess([...words, "--force", "--reducers", "6", "--coordinators", urls]);
+      const { paths } = await picturesDuring(job, (path) =>
+        fanfold(["snapshot", "--out", path, "--coordinators", urls]),
+      );
+      expect((await job.finished).exitCode).toBe(0);
+      pictures.push(...(await Promise.all(paths.map((path) => inspected(path)))));
+      for (const path of paths) rmSync(path);
+    }
     expect(pictures.length).toBeGreaterThan(1);
     for (const picture of pictures) {
       const nodes = picture.picture.parts.filter(({ state }) => state.kind === "coordinator");
       expect(nodes.map(({ node }) => node)).toEqual(["a", "b", "c"]);
     }
-    expect(
-      pictures.some(({ picture }) => picture.parts.some(({ state }) => (state.attempts ?? []).length > 0)),
-    ).toBe(true);
+    expect(pictures.some(isBusy)).toBe(true);
   });
 
   it("gives up in time when a worker is frozen, leaves no file, and goes on without it once it is dead", {
