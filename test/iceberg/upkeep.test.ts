@@ -252,6 +252,27 @@ describe.skipIf(!canTestSpark())("with Spark,", () => {
     await expectSame();
   });
 
+  it.each([
+    ["decimal(9, 2)", "n / 4"],
+    ["decimal(9, 0)", "n"],
+    ["timestamp", "timestamp_micros(n * 1001)"],
+    ["date", "date_add(DATE '2026-03-01', n)"],
+  ])("equality deletes compare several fields of one struct, of the type %s", async (type, value) => {
+    const of = (n: string) => `CAST(${value.replace(/\bn\b/, `int(${n})`)} AS ${type})`;
+    await sql(
+      `CREATE TABLE ${source} USING iceberg AS SELECT int(id) id,
+        named_struct('a', ${of("id % 2")}, 'inner', named_struct('b', ${of("id % 3")}, 'c', id)) point FROM range(12)`,
+    );
+    await oracles.spark.python(
+      `table = java_table(name)
+jvm.TableChanges.deleteEqual(table, [table.schema().findField(each).fieldId() for each in ["point.a", "point.inner.b"]], [1, 2], False, False)`,
+      { name: source },
+    );
+    const read = await from(iceberg({ table: source, fields })).toArray();
+    expect(canonicalRows(read)).toEqual([0, 3, 4, 5, 6, 9, 10, 11].map((id) => ({ id })));
+    expect(await ids(source)).toEqual([0, 3, 4, 5, 6, 9, 10, 11]);
+  });
+
   describe.each(["ORC", "Avro"])("a table with %s", (format) => {
     async function expectRefusal(): Promise<void> {
       const name = new RegExp(format, "i");

@@ -80,6 +80,19 @@ describe.skipIf(!canTestPyiceberg()).each(places)("a table on %s", (place) => {
     expect(await ids()).toEqual([5]);
   });
 
+  it("is partitioned by its current columns after a renaming was undone", async () => {
+    await save(rowsAt("2026-03-01", "a", 1));
+    const [current, highest] = await python<number[]>(`changed = catalog.load_table(name)
+for old, new in [("shop", "store"), ("store", "shop")]:
+    changed.update_schema().rename_column(old, new).commit()
+result = [changed.metadata.current_schema_id, max(changed.schemas())]`);
+    expect(current).toBeLessThan(highest!);
+    await save(rowsAt("2026-03-01", "b", 2), { mode: "append" });
+    expect([await ids("shop = 'a'"), await ids("shop = 'b'")]).toEqual([[1], [2]]);
+    await save(rowsAt("2026-03-02", "a", 3), { mode: "replace-partitions", partition: { shop: "a" } });
+    expect(await ids()).toEqual([2, 3]);
+  });
+
   it("takes each key once, also from overlapping runs, until force forgets it", async () => {
     const keyed = (id: number, once: string) =>
       save(rowsAt("2026-03-01", "a", id), { mode: "append", name: "load", once, onWarning() {} });

@@ -43,6 +43,14 @@ describe("a table", () => {
     expect(() => layoutOf(table, [{ name: "id", type: "bigint", isOptional: false }])).toThrow("zorder");
   });
 
+  it("is partitioned by a column's current name, although a schema with a higher id has another", () => {
+    const schemas = ["id", "key"].map((name, at) => ({ "schema-id": at, fields: [{ ...column, name }] }));
+    const spec = [{ name: "p", transform: "bucket[4]", "source-id": 1 }];
+    const table = tableWith({ schemas, "current-schema-id": 0, "partition-spec": spec });
+    const { partitions } = layoutOf(table, [{ name: "id", type: "bigint", isOptional: false }]);
+    expect(partitions).toMatchObject([{ path: ["id"] }]);
+  });
+
   it("is not partitioned by a fixed, which Spark and pyiceberg store differently", () => {
     const schemas = [{ fields: [{ ...column, type: "fixed[3]" }] }];
     const by = (transform: string) =>

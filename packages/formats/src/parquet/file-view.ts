@@ -10,7 +10,7 @@ import type { StoredColumn, StoredType } from "../columns/table-rows.js";
 import { schemaOf } from "./parquet-schema.js";
 
 export interface FileView {
-  /** Returns the table's columns, given all elements of the file's schema. */
+  /** Returns the table's columns, given all elements of the file's schema. No two may name one stored column, whose structs are converted in place. */
   columns(schema: readonly SchemaElement[]): readonly ViewColumn[];
   /** Returns whether the row with this number in the file is deleted. */
   readonly isDeleted?: ((row: number) => boolean) | undefined;

@@ -1,6 +1,6 @@
 /** A table's metadata file ("Table Metadata" in the Iceberg Table Spec), with the differences between format versions removed. */
 import { exactValue } from "@fanfold/formats";
-import type { Field } from "./schema.js";
+import { type Field, pathTo } from "./schema.js";
 
 /** Ids have 63 bits. JSON gives a number for one that a double holds, and otherwise a bigint. */
 type Id = number | bigint;
@@ -106,6 +106,17 @@ export function schemaOf(metadata: Metadata, id: number = metadata["current-sche
   const schema = metadata.schemas.find((each) => (each["schema-id"] ?? 0) === id);
   if (schema === undefined) throw new Error(`it has no schema ${id}`);
   return schema;
+}
+
+/** Like `pathTo`, in the latest schema that has the field. Deletes and partitions may name a field that was dropped since. */
+export function latestPathTo(metadata: Metadata, id: number | undefined): readonly Field[] | undefined {
+  const byId = metadata.schemas.toSorted((one, other) => (other["schema-id"] ?? 0) - (one["schema-id"] ?? 0));
+  // The current schema need not have the highest id: a change that is undone returns to the earlier one.
+  for (const { fields } of [schemaOf(metadata), ...byId]) {
+    const path = pathTo(fields, id);
+    if (path !== undefined) return path;
+  }
+  return undefined;
 }
 
 export function specOf(metadata: Metadata, id: number = metadata["default-spec-id"]): PartitionSpec {

@@ -2,8 +2,8 @@
 import { fixedBytesOf, uuidBytes } from "@fanfold/formats";
 import { type DecimalType, digitsOf } from "@fanfold/job";
 import { type DataFile, type PartitionColumn, partitionKeyOf } from "./manifests.js";
-import type { PartitionSpec, Schema } from "./metadata.js";
-import { type Field, kindOf, latestPathTo, scalarTypeOf } from "./schema.js";
+import { latestPathTo, type Metadata, type PartitionSpec } from "./metadata.js";
+import { type Field, kindOf, scalarTypeOf } from "./schema.js";
 import { type Transform, transformOf } from "./transforms.js";
 import { fromBytes, keyOfAll, twosComplement, type Value } from "./values.js";
 
@@ -18,10 +18,10 @@ export class Partitioning {
   readonly spec: PartitionSpec;
   readonly fields: readonly BoundField[];
 
-  constructor(spec: PartitionSpec, schemas: readonly Schema[]) {
+  constructor(spec: PartitionSpec, metadata: Metadata) {
     this.spec = spec;
     this.fields = spec.fields.map((field) => {
-      const source = latestPathTo(schemas, field["source-id"]) ?? [];
+      const source = latestPathTo(metadata, field["source-id"]) ?? [];
       const type = source.at(-1)?.type;
       // A dropped field of version 1 stays in the spec as `void`, even if its column is gone.
       const known = typeof type === "string" ? type : field.transform === "void" ? "int" : undefined;

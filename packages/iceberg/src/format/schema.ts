@@ -88,19 +88,6 @@ export function pathTo(fields: readonly Field[], id: number | undefined): readon
   return undefined;
 }
 
-/** Like `pathTo`, in the newest schema that has the field. Deletes and partitions may name a field that was dropped since. */
-export function latestPathTo(
-  schemas: readonly { readonly "schema-id"?: number; readonly fields: readonly Field[] }[],
-  id: number | undefined,
-): readonly Field[] | undefined {
-  const newestFirst = schemas.toSorted((one, other) => (other["schema-id"] ?? 0) - (one["schema-id"] ?? 0));
-  for (const { fields } of newestFirst) {
-    const path = pathTo(fields, id);
-    if (path !== undefined) return path;
-  }
-  return undefined;
-}
-
 /** Returns the value at a path of names in a row; null if it or a struct around it is missing. */
 export function valueAtPath(row: unknown, names: readonly string[]): unknown {
   let value = row;

@@ -58,7 +58,7 @@ export class Table {
   partitioning(specId: number = this.metadata["default-spec-id"]): Partitioning {
     const known = this.#partitionings.get(specId);
     if (known !== undefined) return known;
-    const partitioning = new Partitioning(specOf(this.metadata, specId), this.metadata.schemas);
+    const partitioning = new Partitioning(specOf(this.metadata, specId), this.metadata);
     // Iceberg's Java library puts a length before such a value in a manifest, against its schema. It cannot read pyiceberg's, nor the reverse.
     const fixed = partitioning.fields.find(
       ({ type, transform }) => transform?.name === "identity" && kindOf(type) === "fixed",

@@ -4,7 +4,8 @@ import { type FileView, openRange, type ParquetInput, parquetBatches } from "@fa
 import { type ColumnSpec, FanfoldError, type InputRange } from "@fanfold/job";
 import { bytesOf } from "@fanfold/stores";
 import { locatedFile, RowSet } from "@fanfold/tables";
-import { type Field, latestPathTo, scalarTypeOf, valueAtPath } from "../format/schema.js";
+import { latestPathTo } from "../format/metadata.js";
+import { type Field, scalarTypeOf, valueAtPath } from "../format/schema.js";
 import { damaged, type Table } from "../format/table.js";
 import { keyOfAll } from "../format/values.js";
 import { type DeleteFile, isEquality, isVector, pathColumnId, positionColumnId } from "./delete-index.js";
@@ -121,27 +122,22 @@ export class DeletedRows {
   }
 }
 
-/** The columns that an equality delete compares. Each is read by itself, with only the structs around it. */
+/** The columns that an equality delete compares, with only the structs around them. */
 export class EqualityKey {
   readonly columns: readonly Field[];
   readonly #paths: readonly (readonly string[])[];
 
   /** @throws `INPUT_UNSUPPORTED` */
   constructor(table: Table, ids: readonly number[]) {
-    const paths = ids.toSorted().map((id, at) => {
-      const path = latestPathTo(table.metadata.schemas, id);
+    const paths = ids.toSorted().map((id) => {
+      const path = latestPathTo(table.metadata, id);
       if (path === undefined || scalarTypeOf(path.at(-1)!.type) === "any")
         throw table.unsupported(`equality deletes on a column that is unknown or nested (id ${id})`);
-      return path.map((field, depth) => ({
-        ...field,
-        required: false,
-        name: depth === 0 ? `key${at}` : field.name,
-      }));
+      // A dropped field may have had the name of a current one.
+      return path.map((field) => ({ ...field, required: false, name: `field${field.id}` }));
     });
     this.#paths = paths.map((path) => path.map(({ name }) => name));
-    this.columns = paths.map((path) =>
-      path.reduceRight((inner, outer) => ({ ...outer, type: { type: "struct", fields: [inner] } })),
-    );
+    this.columns = columnsWith(paths);
   }
 
   of(row: unknown): string {
@@ -153,6 +149,16 @@ export class EqualityKey {
     );
     return `${keyOfAll(values)} ${depths}`;
   }
+}
+
+/** Joins the paths into one column for each outermost field, because a view may name a stored column only once. */
+function columnsWith(paths: readonly (readonly Field[])[]): Field[] {
+  const outermost = new Map(paths.map(([field]) => [field!.id, field!]));
+  return [...outermost.values()].map((field) => {
+    const within = paths.filter((path) => path.length > 1 && path[0]!.id === field.id);
+    if (within.length === 0) return field;
+    return { ...field, type: { type: "struct", fields: columnsWith(within.map((path) => path.slice(1))) } };
+  });
 }
 
 function fieldOf({ name, required, type }: Field): ColumnSpec {
