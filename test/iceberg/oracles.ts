@@ -108,7 +108,8 @@ class OracleProcess {
 
   #start(): ChildProcess {
     const [python, ...args] = this.#command;
-    const spark = { SPARK_LOCAL_IP: "127.0.0.1", PYSPARK_PYTHON: python };
+    const java = join(sparkPython, "../../lib/jvm");
+    const spark = { SPARK_LOCAL_IP: "127.0.0.1", PYSPARK_PYTHON: python, JAVA_HOME: java };
     const child = spawn(python, args, {
       env: { ...process.env, ...spark, ...awsClientSettings, TZ: "UTC", PYTHONUTF8: "1" },
     });

@@ -13,6 +13,8 @@ import { type Namespace, openLoopback } from "../../hosts/host-network.js";
 import { type Daemon, startDaemon } from "../start-daemon.js";
 
 const java = ["--add-opens=java.base/java.lang=ALL-UNNAMED", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
+/** Hadoop 3.4 does not run on a current Java, so it shares that of Spark 3.5. */
+const javaHome = join(process.env["FANFOLD_TEST_SPARK_3"] ?? "", "lib/jvm");
 const local = "127.0.0.1";
 
 /** Each with what it prints once it works. */
@@ -36,7 +38,9 @@ export class HadoopCluster {
     cluster.#writeFiles(jars);
     const [file = "", ...args] = cluster.#commandOf("hdfs.server.namenode.NameNode");
     execFileSync(file, [...args, "-format", "-nonInteractive"], { stdio: "ignore" });
-    const starting = daemons.map(([name, ready]) => startDaemon(cluster.#commandOf(name), ready));
+    const starting = daemons.map(([name, ready]) =>
+      startDaemon(cluster.#commandOf(name), ready, { JAVA_HOME: javaHome }),
+    );
     cluster.#daemons.push(...(await Promise.all(starting)));
     return cluster;
   }
@@ -84,7 +88,7 @@ export class HadoopCluster {
   #commandOf(name: string): readonly string[] {
     return [
       ...this.through,
-      "java",
+      join(javaHome, "bin/java"),
       ...java,
       "-Xmx512m",
       "-cp",
@@ -107,7 +111,7 @@ export class HadoopCluster {
     };
     for (const [name, classes] of Object.entries(commands)) {
       const cases = Object.entries(classes).map(([verb, program]) => `${verb}) class=${program} ;;`);
-      const start = `exec java ${java.join(" ")} -cp '${this.#classPath}' org.apache.hadoop.$class "$@"`;
+      const start = `exec '${javaHome}/bin/java' ${java.join(" ")} -cp '${this.#classPath}' org.apache.hadoop.$class "$@"`;
       const path = join(this.home, "bin", name);
       writeFileSync(path, ["#!/bin/sh", 'case "$1" in', ...cases, "esac", "shift", start, ""].join("\n"));
       chmodSync(path, 0o755);

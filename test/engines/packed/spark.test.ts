@@ -85,6 +85,7 @@ describe.each(Object.entries(pythons))("a packed job on %s", { timeout: 900_000 
     if (!existsSync(join(dirname(python), "spark-submit"))) return;
     env = {
       ...sparkEnv,
+      ...(version === "Spark 3.5" && { JAVA_HOME: join(python, "../../lib/jvm") }),
       PYSPARK_PYTHON: python,
       PATH: `${dir}/bin:${dirname(python)}:${process.env["PATH"]}`,
     };

@@ -7,7 +7,7 @@ from pyspark.sql import SparkSession, types
 def start(folder):
     jars = glob.glob(f"{sys.argv[1]}/spark/*.jar") + glob.glob(f"{sys.argv[1]}/s3/*.jar")
     source = os.path.join(os.path.dirname(__file__), "TableChanges.java")
-    subprocess.run(["javac", "-proc:none", "-cp", ":".join(jars), "-d", folder, source], check=True)
+    subprocess.run(["javac", "--release", "17", "-proc:none", "-cp", ":".join(jars), "-d", folder, source], check=True)
     return SparkSession.builder.master("local[1]").config(map={
         "spark.driver.bindAddress": "127.0.0.1",
         "spark.driver.host": "127.0.0.1",
