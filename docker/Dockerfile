@@ -1,12 +1,12 @@
 # One image for every role: `docker run fanfold coordinator …`, `worker …`, `submit …`.
 # Build from the root of the checkout: docker build -f docker/Dockerfile -t fanfold .
-FROM node:24-bookworm-slim AS build
+FROM node:26-bookworm-slim AS build
 WORKDIR /src
 COPY . .
 # Credentials from a role or a service account need the AWS package, an optional peer that npm does not install by itself.
-RUN npm pack && npm install --global --prefix /app --omit=peer ./fanfold-*.tgz @aws-sdk/credential-providers@3 @azure/identity@4 google-auth-library@10
+RUN npm pack && npm install --global --prefix /app --omit=peer ./fanfold-*.tgz @aws-sdk/credential-providers@3 @azure/identity@4 google-auth-library@11
 
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 RUN apt-get update && apt-get install -y --no-install-recommends tini && rm -rf /var/lib/apt/lists/*
 # The image's own unprivileged user; the folders it writes to exist beforehand, so that volumes get its rights.
 RUN install -d -o node -g node /var/lib/fanfold /certs /data /roles/coordinator /roles/worker /roles/client

@@ -30,14 +30,13 @@ const packages: Readonly<Record<string, readonly [name: string, exports: string,
     "Batch, Column, CompressionType, Table, Type, UnionMode, binary, bool, columnFromArray, dateDay, decimal128, field, fixedSizeList, float32, float64, getCompressionCodec, int32, int64, list, map, nullType, setCompressionCodec, struct, tableFromColumns, tableFromIPC, tableToIPC, timestamp, utf8",
   ],
   "zstd-writer": ["@hpcc-js/wasm-zstd", "Zstd"],
-  "tar-header": ["tar/header", "Header"],
-  "tar-pax": ["tar/pax", "Pax"],
+  tar: ["tar/core/raw", "Header, Pax"],
   xml: ["saxen", "Parser"],
   zip: ["yauzl", "default"],
   log: ["pino", "levels, pino", "cli"],
   "pretty-log": ["pino-pretty", "prettyFactory", "cli"],
   "reflect-metadata": ["reflect-metadata", "default", "cli"],
-  x509: ["@peculiar/x509", "default", "cli"],
+  x509: ["@peculiar/x509", "*", "cli"],
 };
 const folder = "dist/lazy";
 
@@ -79,7 +78,7 @@ function chosenExports(root: string): Plugin {
       building.onLoad({ filter: /./, namespace: "chosen" }, ({ path }) => {
         const [name, exports, user = "formats"] = packages[path]!;
         return {
-          contents: `export { ${exports} } from ${JSON.stringify(name)};`,
+          contents: `export ${exports === "*" ? exports : `{ ${exports} }`} from ${JSON.stringify(name)};`,
           resolveDir: join(root, "packages", user),
         };
       });

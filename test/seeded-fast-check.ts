@@ -2,7 +2,7 @@
  * fast-check with the seed of the run, so that a commit passes or fails the same way in every run. `vitest.config.ts` gives this module to
  * every test that imports `fast-check`; other tests do not load it.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { testSeed } from "./sweeps.js";
 
 export * from "fast-check";
@@ -32,7 +32,3 @@ const anyCharacter = fc.nat({ max: 0x10ffff - surrogates.count }).map(
 export function string(constraints: fc.StringConstraints = {}): fc.Arbitrary<string> {
   return fc.string(constraints.unit === "binary" ? { ...constraints, unit: anyCharacter } : constraints);
 }
-
-const seeded: typeof fc = { ...fc, configureGlobal, string };
-// biome-ignore lint/style/noDefaultExport: it stands in for the default export of fast-check
-export default seeded;

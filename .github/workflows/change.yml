@@ -39,4 +39,4 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 22
-      - run: npx -y pnpm@10 smoke
+      - run: npx -y pnpm@12 smoke

@@ -105,7 +105,7 @@ await onFleet(fleetOptions, async (trial) => {
   }
   console.log(`jobs\t${members.map(({ name }) => `${name}: disk, heap, resident (MiB)`).join("\t")}`);
   const taken: Sample[][] = [];
-  for (let started = 0; taken.length < samples; ) {
+  for (let started = 0; taken.length < samples;) {
     const until = Math.ceil((jobs * (taken.length + 1)) / samples);
     await Promise.all(
       lanes.map(async (lane) => {

@@ -75,7 +75,7 @@ function* linesOf(path: string): Generator<Buffer> {
   let used = 0;
   const file = openSync(path, "r");
   try {
-    for (let count = -1; count !== 0; ) {
+    for (let count = -1; count !== 0;) {
       if (used === bytes.length) bytes = Buffer.concat([bytes], 2 * used);
       count = readSync(file, bytes, used, bytes.length - used, null);
       const end = used + count;

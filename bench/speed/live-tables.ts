@@ -35,7 +35,7 @@ async function job(options: object): Promise<string> {
 }
 
 async function script(): Promise<string> {
-  for (let last = 0; ; ) {
+  for (let last = 0; ;) {
     const users = (
       await client.query<{ id: number; email: string }>(
         "SELECT id, email FROM users WHERE id > $1 ORDER BY id LIMIT $2",

@@ -20,7 +20,7 @@ function call({ id, body }: Note): Promise<{ id: number; label: string }> {
 }
 
 async function script(client: pg.Client): Promise<void> {
-  for (let last = 0; ; ) {
+  for (let last = 0; ;) {
     const page = await client.query<Note>(
       `SELECT id, body FROM ${table} WHERE id > $1 ORDER BY id LIMIT ${batch}`,
       [last],

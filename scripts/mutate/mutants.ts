@@ -33,7 +33,7 @@ export async function instrument(
     const ranges = chosen?.filter(({ fileName }) => fileName === source.name).map(({ location }) => location);
     return ranges?.length === 0 ? [] : { ...source, mutate: ranges ?? true };
   });
-  const options = { plugins: null, excludedMutations: [], ignorers: [] };
+  const options = { plugins: null, excludedMutations: [], ignorers: [], legacyDecorators: false };
   const { files, mutants } = await new Instrumenter(silent).instrument(ranged, options);
   // A range also includes the mutants of the expressions within it.
   const keys = new Set((chosen ?? mutants).map(keyOf));

@@ -57,7 +57,7 @@ if (problem !== undefined) {
 const start = run("git rev-parse HEAD");
 try {
   setVersions();
-  run("npx -y pnpm@10 -s build >&2");
+  run("npx -y pnpm@12 --silent build >&2");
   const packed = triedPackage();
   run(`git commit -qam "release: set the version to ${version}" -m "The package is built from this commit."`);
   const commit = run("git rev-parse --short=8 HEAD");

@@ -37,11 +37,7 @@ export interface LoggedRequest extends Operation {
 
 /** `drop` closes the connection before the request takes effect, and `cut` afterwards, within the response. */
 export type Fault =
-  | "throttle"
-  | "drop"
-  | "cut"
-  | { readonly status: number; readonly code: string }
-  | undefined;
+  "throttle" | "drop" | "cut" | { readonly status: number; readonly code: string } | undefined;
 
 const latenciesMs: Readonly<Partial<Record<RequestKind, number>>> = {
   PUT: 70,

@@ -44,7 +44,7 @@ describe("three coordinators", () => {
     await replicas.kill(first);
     await replicas.kill(second);
     // The last of them may answer under its lease until its term ends, which is later than it misses the others.
-    for (let view = await replicas.view(); view.leader !== null || view.isLeader; )
+    for (let view = await replicas.view(); view.leader !== null || view.isLeader;)
       view = await replicas.view();
     const refused = await fanfold(["jobs", "--json", "--coordinators", replicas.urls]);
     expect(refused.exitCode).toBe(3);

@@ -27,7 +27,7 @@ function startSpark(cwd: string): (statement: string) => Promise<string[]> {
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   return async (statement) => {
     child.stdin.write(`${statement}\n`);
-    return JSON.parse((await lines.next()).value);
+    return JSON.parse((await lines.next()).value!);
   };
 }
 

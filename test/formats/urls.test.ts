@@ -97,7 +97,7 @@ describe.skipIf(!hasNginx)("a URL", () => {
           .on("error", () => undefined)
           .on("close", () => server.destroy())
           .pipe(server);
-        server.on("data", (chunk) => {
+        server.on("data", (chunk: Buffer) => {
           if (chunk.length < 20_000 || cuts > 0) return void client.write(chunk);
           cuts += 1;
           server.destroy();

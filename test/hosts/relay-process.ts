@@ -33,7 +33,7 @@ class Direction {
   constructor(from: Socket, to: Socket) {
     this.#from = from;
     this.#to = to;
-    from.on("data", (chunk) => this.#take(chunk));
+    from.on("data", (chunk: Buffer) => this.#take(chunk));
     from.on("end", () => this.#later(0, () => to.end()));
     from.on("close", () => this.#later(0, () => to.destroy()));
     from.on("error", () => to.destroy());

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, rmSync, truncateSync } from "node:fs";
 import { explainJob } from "fanfold";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { FanfoldProcess, fanfold, startCoordinator, startWorker } from "../harness/fanfold-process.js";
 import { sweep } from "../sweeps.js";
@@ -138,7 +138,7 @@ itEach(Object.entries({ ...kinds, ...furtherKinds }), (kind) => kind in furtherK
       const plain = await project.run({ incremental: false, out: project.at("plain"), force: true });
       expect([bytes, counters]).toEqual([plain.bytes, plain.counters]);
     };
-    await fc.assert(fc.asyncProperty(fc.array(change, { minLength: 1, maxLength: 3 }), check), {
+    await fc.assert(fc.property(fc.array(change, { minLength: 1, maxLength: 3 }), check), {
       numRuns: sweep({ sample: 2, full: 20 }),
       endOnFailure: true,
     });

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, rmSync, statSync, symlinkSync, utimesSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { FanfoldProcess } from "../harness/fanfold-process.js";
 import { sweep } from "../sweeps.js";
@@ -167,7 +167,7 @@ it("gives the output of an empty cache after any changes, and runs only the read
   tags: "breadth",
 }, async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(
         change,
         sweep({ sample: { minLength: 2, maxLength: 2 }, full: { minLength: 4, maxLength: 8 } }),

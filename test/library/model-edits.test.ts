@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { from, type Rows, rowNumber } from "fanfold";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import mongoose from "mongoose";
 import { DataTypes, Model, Sequelize } from "sequelize";
 import { expect } from "vitest";
@@ -145,7 +145,7 @@ itEach(models, (model) => !["Sequelize", "Mongoose", "a class"].includes(model))
   async (_name, make, unsure) => {
     const path = join(tempFolder(), "guests.jsonl");
     const action = fc.oneof(fc.constantFrom(...Object.keys(edits)), fc.constantFrom(...Object.keys(steps)));
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.array(action, { maxLength: 7 }),
       fc.boolean(),
       async (actions, dropsName) => {

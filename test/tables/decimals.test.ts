@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { count, csv, Decimal, decimal, definePipeline, max, mean, optional, parquet, sum } from "fanfold";
 import { testJob } from "fanfold/testing";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { createSinkFactory, writtenRows } from "../../packages/formats/dist/index.js";
 import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
@@ -34,10 +34,10 @@ it("computes exactly, and rounds halves away from zero", () => {
   expect(() => Object.assign(of(1), { scale: 2 })).toThrow();
 });
 
-it("has keys that sort by value and ignore the scale, and values that keep it", () => {
+it("has keys that sort by value and ignore the scale, and values that keep it", async () => {
   const units = fc.oneof(fc.bigInt(-120n, 120n), fc.bigInt(-(10n ** 38n), 10n ** 38n));
   const values = fc.tuple(units, fc.nat(5)).map(([whole, scale]) => new Decimal(whole, scale));
-  fc.assert(
+  await fc.assert(
     fc.property(values, values, (a, b) => {
       expect(Buffer.compare(encodeKey([a, "x"]), encodeKey([b, "x"]))).toBe(a.compare(b));
       expect(encodeKey(a.round(9))).toEqual(encodeKey(a));

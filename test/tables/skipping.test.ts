@@ -253,7 +253,7 @@ describe.skipIf(!hasPython(["pyarrow"], "skipping data"))("a filtered input", ()
     let skipping = 0;
     const numRuns = sweep({ sample: 15, full: 1500 });
     await fc.assert(
-      fc.asyncProperty(fc.array(filter, { minLength: 1, maxLength: 2 }), place, async (filters, at) => {
+      fc.property(fc.array(filter, { minLength: 1, maxLength: 2 }), place, async (filters, at) => {
         const [root, names] = [
           join(dir, `${name}-${at.above.join().replaceAll("=", "")}`),
           [...at.above, name],

@@ -1,5 +1,5 @@
 /** A step that chooses by the order of its rows gives what a plain interpreter gives, or a warning. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import * as fanfold from "../../packages/fanfold/dist/index.js";
 import { inJob, inScript, type Plan } from "./both-runs.js";
@@ -66,7 +66,7 @@ describe.each([
     const end = fc.tuple(fc.constantFrom("shop", "item"), fc.constantFrom("aggregators", "distinctOn"));
     const seen = new Set<string>();
     await fc.assert(
-      fc.asyncProperty(pairs, names, end, async (given, chosen, [key, name]) => {
+      fc.property(pairs, names, end, async (given, chosen, [key, name]) => {
         const rows = given.map(([shop, item], n) => ({ shop, item, at: (n * 7) % 23 }));
         const steps = [...chosen.map((each) => middles[each]!), ends(key)[name]!];
         const found = await run(

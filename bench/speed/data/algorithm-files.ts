@@ -58,12 +58,7 @@ const tables = {
 } as const satisfies Record<string, Table>;
 
 export type AlgorithmFile =
-  | "points.csv"
-  | "zones.jsonl"
-  | "people.csv"
-  | "vectors.jsonl"
-  | "baskets.jsonl"
-  | "purchases.csv";
+  "points.csv" | "zones.jsonl" | "people.csv" | "vectors.jsonl" | "baskets.jsonl" | "purchases.csv";
 
 /** Writes the file unless it exists. The zones do not grow, so that the work follows the scale. */
 export function makeAlgorithmFile(dir: string, name: AlgorithmFile, seed: number, scale: number): void {

@@ -117,7 +117,7 @@ function fill(buffer: Records, input: Buffer): void {
   for (let at = 0; at < input.length; at += blockRecords * size) {
     const bytes = input.subarray(at, at + blockRecords * size);
     const block = { bytes, size, keyBytes, count: bytes.length / size };
-    for (let done = 0; done < block.count; ) done += buffer.appendFixed(block, done, head);
+    for (let done = 0; done < block.count;) done += buffer.appendFixed(block, done, head);
   }
 }
 

@@ -90,7 +90,7 @@ const lineFeed = 10;
 
 /** Whole lines, as many as are numbered at a time. */
 function* partsOf(text: Buffer): Generator<Buffer> {
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const part = text.subarray(at, at + dataflow.numberedBytesMax);
     const whole = part.subarray(0, part.lastIndexOf(lineFeed) + 1 || part.length);
     yield whole;
@@ -159,7 +159,7 @@ function addOne(text: string, value: number, table: Table, encoder: InstanceType
 
 function countAll(numberer: Numberer, text: Buffer): void {
   for (const part of partsOf(text)) {
-    for (let done = 0; done < part.length; ) done = numberer.words(part, done, part.length).end;
+    for (let done = 0; done < part.length;) done = numberer.words(part, done, part.length).end;
   }
 }
 
@@ -168,7 +168,7 @@ function addTogether(numberer: Numberer, table: Table, kernel: Kernel): void {
   const { length } = numberer.texts;
   const at = kernel.allocate(dataflow.sumsAtOnce * dataflow.entryBytes);
   const encoder = new KeyEncoder();
-  for (let from = 0; from < length; ) {
+  for (let from = 0; from < length;) {
     const to = Math.min(from + dataflow.sumsAtOnce, length);
     numberer.copyEntries(from, to, kernel.bytes, at);
     let done = 0;

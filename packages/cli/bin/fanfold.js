@@ -15,7 +15,7 @@ if (!(major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 1
 }
 const main = join(__dirname, "../dist/bundle/main.cjs");
 if (!existsSync(main)) {
-  console.error("error USAGE: this checkout has not been built. Run: npx -y pnpm@10 build");
+  console.error("error USAGE: this checkout has not been built. Run: npx -y pnpm@12 build");
   process.exit(2);
 }
 if (process.argv[2] === "run") require("../dist/bundle/early-executor.cjs");

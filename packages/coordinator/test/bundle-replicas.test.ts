@@ -50,7 +50,7 @@ class Bench {
   /** Time passes; `moves` says whether something large is on its way meanwhile. */
   async pass(forMs: number, moves: boolean): Promise<void> {
     await nextTurn();
-    for (const endMs = this.#nowMs + forMs; this.#nowMs < endMs; ) {
+    for (const endMs = this.#nowMs + forMs; this.#nowMs < endMs;) {
       this.#nowMs += stepMs;
       if (moves) this.movedBytes += 1;
       for (const timer of [...this.#timers]) {

@@ -3,7 +3,7 @@ import { FanfoldError } from "@fanfold/job";
 import { MemoryStorage, type Message } from "@fanfold/paxos";
 import type { Command } from "@fanfold/scheduler";
 import type { Clock } from "@fanfold/transport";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { PaxosLog } from "../src/log/paxos-log.js";
 import { decodeMessage, encodeMessage } from "../src/log/paxos-message.js";
@@ -110,8 +110,8 @@ describe("a message of Paxos", () => {
       expect(kinds).toContain(kind);
   });
 
-  it("of random bytes is refused with a code", () => {
-    fc.assert(
+  it("of random bytes is refused with a code", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         decoded(bytes);
       }),
@@ -119,7 +119,7 @@ describe("a message of Paxos", () => {
     );
   });
 
-  it("that is cut, flipped or spliced is refused, or harms nobody", () => {
+  it("that is cut, flipped or spliced is refused, or harms nobody", async () => {
     const trio = working();
     const { frames } = trio;
     const damage = fc.record({
@@ -135,7 +135,7 @@ describe("a message of Paxos", () => {
       ),
     });
     let passed = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(damage, ({ frame, at, bytes, kind }) => {
         const sound = Buffer.from(frames[frame] ?? []);
         const place = at % sound.length;

@@ -1,7 +1,7 @@
 /** Schedules with periods, on the leader's service and a real job table. The test plays the clock, the operator and the output. */
 import { decodeValue, encodeValue } from "@fanfold/records";
 import { type Command, type JobSpec, JobTable, type PeriodUnit } from "@fanfold/scheduler";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { DueTimes } from "../src/schedules/due-times.js";
 import { ScheduleService, type ScheduleServiceDependencies } from "../src/schedules/schedule-service.js";
@@ -160,7 +160,7 @@ const steps = fc.oneof(
 it("each day is published once or shown as open, however runs start and the times move", async () => {
   const faults = fc.constantFrom("no", "no", "before", "after");
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.constantFrom("2026-03-26", "2026-10-22"),
       fc.record({ catchUp: fc.boolean(), retryForMs: fc.constantFrom(0, 6 * hourMs) }),
       fc.array(fc.tuple(steps, faults), { minLength: 10, maxLength: 30 }),

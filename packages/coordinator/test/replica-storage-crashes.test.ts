@@ -25,7 +25,7 @@ async function operationsOf(...lives: readonly (readonly Action[])[]): Promise<r
 }
 
 /** Made from a fixed seed, as every operation of each is tried. */
-const scripts: readonly Action[][] = fc.sample(script, { numRuns: 4, seed: 4 });
+const scripts: readonly Action[][] = await fc.sample(script, { numRuns: 4, seed: 4 });
 
 describe("a replica's storage after a crash", () => {
   it("is tried at every kind of step", async () => {
@@ -81,7 +81,7 @@ describe("a replica's storage after a crash", () => {
     });
     const lives = fc.array(crash, { minLength: 2, maxLength: 6 });
     await fc.assert(
-      fc.asyncProperty(lives, fc.nat(), async (crashes, seed) => {
+      fc.property(lives, fc.nat(), async (crashes, seed) => {
         const life = newLife(seed);
         for (const { actions, at, isDone, aftermath } of crashes) {
           await life.run(actions, { type: "crash", at, isDone });

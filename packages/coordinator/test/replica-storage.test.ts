@@ -85,7 +85,7 @@ describe("a replica's storage", () => {
       maxLength: 4,
     });
     await fc.assert(
-      fc.asyncProperty(lives, async (appends) => {
+      fc.property(lives, async (appends) => {
         const files = new SimulatedDisk(randomOf(1));
         for (const records of appends) {
           const { storage } = await open({ files });
@@ -99,8 +99,8 @@ describe("a replica's storage", () => {
     );
   });
 
-  it("encodes each record so that it comes back the same", () => {
-    fc.assert(
+  it("encodes each record so that it comes back the same", async () => {
+    await fc.assert(
       fc.property(durableRecord, (record) => {
         expect(decodeStored(encodeStored(record))).toStrictEqual(record);
       }),

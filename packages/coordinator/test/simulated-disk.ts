@@ -212,7 +212,7 @@ export class SimulatedDisk {
   #tear(bytes: Uint8Array, change: Change, keep: () => boolean): Uint8Array {
     if (change.type === "truncate") return keep() ? applied(bytes, change) : bytes;
     let torn = bytes;
-    for (let at = 0; at < change.bytes.length; ) {
+    for (let at = 0; at < change.bytes.length;) {
       const length = 1 + this.#random(this.#random(4) === 0 ? 64 : 8);
       const piece = change.bytes.subarray(at, at + length);
       // A piece that is left out behind ones that arrive stays a hole of zeros, or what was there before.

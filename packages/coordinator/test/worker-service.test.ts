@@ -100,7 +100,7 @@ class Bench {
 
   /** Beats for so long; the worker is heard when `heartbeats` says so. */
   run(forMs: number, heartbeats: (atMs: number) => boolean): void {
-    for (const endMs = this.nowMs + forMs; this.nowMs < endMs; ) {
+    for (const endMs = this.nowMs + forMs; this.nowMs < endMs;) {
       this.nowMs += intervalMs;
       if (heartbeats(this.nowMs)) this.say({ type: "heartbeat", progress: [] });
       this.service.beat(this.nowMs);

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { fitted, moved, zoomed } from "../src/charts/stream-camera.js";
 import { firstEnding, layOutStream, markText, niceStep, rowAt } from "../src/charts/stream-layout.js";
@@ -152,8 +152,8 @@ describe("figures", () => {
 });
 
 describe("addresses", () => {
-  it("survive being written and read", () => {
-    fc.assert(
+  it("survive being written and read", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.string({ minLength: 1 }), { maxLength: 4 }),
         fc.string({ minLength: 1 }),
@@ -269,9 +269,9 @@ describe("the task stream", () => {
     expect(rowAt(layout, lane, 10_000, 0)).toBe(1);
   });
 
-  it("keeps what is under the mouse where it is, and never gets lost", () => {
+  it("keeps what is under the mouse where it is, and never gets lost", async () => {
     const view = fitted({ fromMs: 0, msPerPixel: 1, top: 0, width: 1_000, height: 100 }, 0, 10_000);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.double({ min: 0.1, max: 10, noNaN: true }),
         fc.integer({ min: 140, max: 1_000 }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { layOutGraph } from "../src/charts/graph-layout.js";
 import { joinBox, joinTop, layOutPlan, stepBox } from "../src/charts/plan-layout.js";
@@ -153,13 +153,13 @@ describe("the drawing of a plan", () => {
     expect(inside.map(([step]) => step)).toEqual(looping.loops[0]?.steps);
   });
 
-  it("leads every arrow to the right, from its source to its reader, and through no box", () => {
+  it("leads every arrow to the right, from its source to its reader, and through no box", async () => {
     const size = fc.record({
       width: fc.integer({ min: 20, max: 400 }),
       height: fc.integer({ min: 20, max: 200 }),
     });
     const pairs = fc.array(fc.tuple(fc.nat(), fc.nat()), { maxLength: 25 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(size, { minLength: 1, maxLength: 12 }), pairs, (sizes, given) => {
         const edges = given
           .map(([a, b]) => ({ from: a % sizes.length, to: b % sizes.length }))

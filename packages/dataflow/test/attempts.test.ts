@@ -231,7 +231,7 @@ describe("a map attempt", () => {
     const job = defineJob({
       ...base,
       map(_line, emit: Emit<string, number>) {
-        for (const until = performance.now() + 120; performance.now() < until; );
+        for (const until = performance.now() + 120; performance.now() < until;);
         emit("k", 1);
       },
       reduce: sum(),

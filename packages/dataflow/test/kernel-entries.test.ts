@@ -95,13 +95,13 @@ function expectSorted(
   expect(writer.finish().digest).toBe(digestOf(expected, partitions));
 }
 
-test("entries come by partition and key, and make the segment that their records would make", () => {
+test("entries come by partition and key, and make the segment that their records would make", async () => {
   const key = fc.oneof({ weight: 5, arbitrary: alike }, anyKeyBytes).filter(({ length }) => length <= 64);
   const pairs = fc
     .array(fc.tuple(key, value), { maxLength: 600 })
     .map((drawn) => new Map(drawn.map(([bytes, number]) => [bytes.toString("hex"), number])));
   const bounds = fc.array(key, { minLength: 4, maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(pairs, fc.option(bounds), fc.integer({ min: 1, max: 5 }), fc.boolean(), (...drawn) => {
       const [held, boundaries, partitions, leavesOut] = drawn;
       const own = boundaries?.slice(0, partitions - 1).sort(Buffer.compare);
@@ -143,7 +143,7 @@ test("lines of keys that are much longer as text stay within their room", () => 
   kernel.bytes.fill(0xaa, guard, guard + 2 ** 20);
   expect(end).toBeLessThanOrEqual(guard);
   const found: string[] = [];
-  for (let index = 0; index < sorted.count; ) {
+  for (let index = 0; index < sorted.count;) {
     const lines = sorted.linesFrom(index, "jsonLines");
     found.push(...lines.bytes.toString("latin1", lines.start, lines.end).split("\n").slice(0, -1));
     index = lines.next;

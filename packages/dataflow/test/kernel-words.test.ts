@@ -49,8 +49,8 @@ describe("words counted in a kernel", () => {
   const kernel = new Kernel();
   const tableBytes = fc.constantFrom(1, 2 ** 18);
 
-  test("are those between blanks, whatever they are made of and however often the table is full", () => {
-    fc.assert(
+  test("are those between blanks, whatever they are made of and however often the table is full", async () => {
+    await fc.assert(
       fc.property(bytesOfWords, tableBytes, fc.nat(80), (text, bytesMax, more) => {
         kernel.reset();
         const table = new NumericTable({ fold: "sum", chooser, bytesMax, memory: kernel });
@@ -142,13 +142,13 @@ describe("words numbered in a kernel", () => {
     }
   });
 
-  test("have the same text and place as those that an expression finds", () => {
-    fc.assert(
+  test("have the same text and place as those that an expression finds", async () => {
+    await fc.assert(
       fc.property(text, fc.boolean(), fc.nat(3), (content, isMarked, start) => {
         const bytes = Buffer.from(" ".repeat(start) + content);
         const found: [string | undefined, number][] = [];
         // It stops where the table is full, which has grown when it is called again.
-        for (let at = start; at < bytes.length; ) {
+        for (let at = start; at < bytes.length;) {
           const { numbers, texts, starts, end } = numberer.words(
             bytes,
             at,
@@ -170,12 +170,12 @@ describe("words numbered in a kernel", () => {
     );
   });
 
-  test("have sums of their own, of which those counted beforehand can be taken back", () => {
+  test("have sums of their own, of which those counted beforehand can be taken back", async () => {
     const added = fc.array(fc.tuple(fc.nat(), fc.integer({ min: -(2 ** 20), max: 2 ** 20 })), {
       maxLength: 100,
     });
     const sizes = fc.constantFrom(undefined, 0, 1, sumsAtOnce - 1, sumsAtOnce);
-    fc.assert(
+    await fc.assert(
       fc.property(text, added, sizes, fc.option(fc.nat()), (content, additions, size, uncounted) => {
         const expected = new Map<string, number>();
         const add = (word: string, value: number): void =>

@@ -1,7 +1,7 @@
 /** The direct encoding of `orderBy`'s keys, against the general encoder. */
 
 import { encodeKey, partBytesMax } from "@fanfold/records";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { nastyStrings } from "../../records/test/key-oracle.js";
 import { KeyCheck } from "../src/checks/key-check.js";
@@ -37,7 +37,7 @@ function bothWays(parts: readonly (readonly [value: unknown, isDescending: boole
   };
 }
 
-it("writes the same bytes, or declines", () => {
+it("writes the same bytes, or declines", async () => {
   const parts = fc.array(fc.tuple(anyValue, fc.constantFrom(false, false, true)), {
     minLength: 1,
     maxLength: 6,
@@ -46,11 +46,11 @@ it("writes the same bytes, or declines", () => {
     const { general, direct = general } = bothWays(given);
     expect(direct).toEqual(general);
   };
-  fc.assert(fc.property(parts, check), { numRuns: 1_000 });
+  await fc.assert(fc.property(parts, check), { numRuns: 1_000 });
 });
 
-it("takes a number in either direction, followed by a short string", () => {
-  fc.assert(
+it("takes a number in either direction, followed by a short string", async () => {
+  await fc.assert(
     fc.property(usualNumber, fc.boolean(), fc.string({ maxLength: 64 }), (number, isDescending, text) => {
       const { general, direct } = bothWays([
         [number, isDescending],

@@ -1,5 +1,5 @@
 import { Kernel } from "@fanfold/records";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { cpuMsOf } from "../../../test/cpu-time.js";
 import { indexMask, rowWords, sortRecords } from "../src/segment/sort-records.js";
@@ -62,14 +62,14 @@ function oracle(keys: readonly Uint8Array[], partitions: readonly number[]): num
     });
 }
 
-test("records are sorted by partition, then key, then emission order", () => {
+test("records are sorted by partition, then key, then emission order", async () => {
   const key = fc.oneof(
     fc.uint8Array({ maxLength: 12 }),
     fc.uint8Array({ maxLength: 14, max: 1 }),
     fc.constantFrom("", "a", "ab", "abcdefghijklmnop", "abcdefghijklmnopq").map((text) => Buffer.from(text)),
   );
   const rows = fc.array(fc.tuple(key, fc.nat(3)), { maxLength: 300 });
-  fc.assert(
+  await fc.assert(
     fc.property(rows, fc.uint8Array({ maxLength: 20, max: 1 }), (drawn, prefix) => {
       const keys = drawn.map(([bytes]) => Buffer.concat([prefix, bytes]));
       const partitions = drawn.map(([, partition]) => partition);
@@ -79,10 +79,10 @@ test("records are sorted by partition, then key, then emission order", () => {
   );
 });
 
-test("more records than are inserted one by one are sorted by all of their digits", () => {
+test("more records than are inserted one by one are sorted by all of their digits", async () => {
   const byte = fc.constantFrom(0, 1, 127, 128, 255);
   const key = fc.array(byte, { maxLength: 9 }).map((bytes) => Uint8Array.from(bytes));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(key, { minLength: 200, maxLength: 900 }), (keys) => {
       const partitions = keys.map(() => 0);
       expect(sortKeys(keys, partitions, 1)).toEqual(oracle(keys, partitions));

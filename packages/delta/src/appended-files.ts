@@ -127,7 +127,7 @@ async function* commitsAfter(
       root,
       `no longer has version ${loaded + 1} in its log, so it is unknown which rows are new. Keep the log for longer than the job pauses. ${loadAgain}`,
     );
-  for (let version = loaded + 1; version <= last; )
+  for (let version = loaded + 1; version <= last;)
     for (const { path, text } of await nextCommits(folder, log, { first: version, last }))
       yield [version++, actionsIn(path, text)];
 }

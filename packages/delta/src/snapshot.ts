@@ -157,7 +157,7 @@ export class Snapshot {
 
   #applyLines(path: string, bytes: Buffer, sidecars: string[] = []): Steps {
     function* actions(): Generator<Action> {
-      for (let start = 0; start < bytes.length; ) {
+      for (let start = 0; start < bytes.length;) {
         const found = bytes.indexOf("\n", start);
         const end = found < 0 ? bytes.length : found;
         const line = bytes.toString("utf8", start, end);

@@ -19,7 +19,7 @@ import {
   type Rows,
   textLines,
 } from "fanfold";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, afterEach, expect, it, vi } from "vitest";
 
 const dir = mkdtempSync(join(tmpdir(), "chain-bytes-"));
@@ -68,7 +68,7 @@ it.each<[string, Buffer, unknown]>([
   // The sample must not depend on the speed of this machine.
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.integer({ min: 1, max: 900 })), async (sizes) => {
+    fc.property(fc.array(fc.integer({ min: 1, max: 900 })), async (sizes) => {
       expect(await outcomeOf(from(cut(bytes, [1, ...sizes, 999]), reader))).toEqual(expected);
     }),
     { numRuns: 3 },

@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { inspect } from "node:util";
 import { type Switch, watchPaths } from "@fanfold/job";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, it, vi } from "vitest";
 import { seeds } from "../../../test/sweeps.js";
 import { Decimal, from, lag, lead, memoryBytesMin, rank, rowNumber } from "../src/index.js";
@@ -99,7 +99,7 @@ it.each(seeds({ sample: 1, full: 20 }))(
     const taken = new Set<Switch>();
     watchPaths(taken);
     await fc.assert(
-      fc.asyncProperty(tables, steps, async (table, step) => {
+      fc.property(tables, steps, async (table, step) => {
         const rows = table.map((row, id) => ({ ...row, id }));
         const before = shown(rows);
         const [held, encoded] = await bothWays((onWarning) => step(rowsOf(rows)).toArray({ onWarning }));

@@ -5,7 +5,7 @@ import { PassThrough } from "node:stream";
 import { setImmediate } from "node:timers/promises";
 import { usedListOf } from "@fanfold/dataflow";
 import { count, from, jsonLines, type Rows, saveAll } from "fanfold";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, it, vi } from "vitest";
 
 const home = mkdtempSync(join(tmpdir(), "fanfold-pipelined-"));
@@ -82,7 +82,7 @@ describe("random steps with failures", () => {
 
   it("give the rows and the error of nested generators", () =>
     fc.assert(
-      fc.asyncProperty(...chains, fc.boolean(), async (steps, input, isLazy) => {
+      fc.property(...chains, fc.boolean(), async (steps, input, isLazy) => {
         const chain = steps.reduce(chained, from(isLazy ? input.values() : input).pipelined());
         expect(await outcomeOf(chain)).toEqual(await outcomeOf(steps.reduce<Iterable<number>>(loop, input)));
       }),
@@ -91,7 +91,7 @@ describe("random steps with failures", () => {
 
   it("skip the rows that a chain without the mark skips", () =>
     fc.assert(
-      fc.asyncProperty(...chains, async (steps, input) => {
+      fc.property(...chains, async (steps, input) => {
         const run = (rows: Rows<number>) =>
           steps.reduce(chained, rows).toArray({ skipBadRecords: 1e6, ...quiet });
         expect(await run(from(input).pipelined())).toEqual(await run(from(input)));

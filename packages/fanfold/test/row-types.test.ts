@@ -2,8 +2,7 @@ import { collect, distinct, first, from, lag, max, min, type Rows } from "fanfol
 import { expect, expectTypeOf, it } from "vitest";
 
 type Trip =
-  | { by: "boat"; isle: string; day: number; knots: number }
-  | { by: "foot"; isle: string; day: number };
+  { by: "boat"; isle: string; day: number; knots: number } | { by: "foot"; isle: string; day: number };
 const trips = from<Trip>([
   { by: "boat", isle: "Als", day: 1, knots: 9 },
   { by: "foot", isle: "Als", day: 2 },

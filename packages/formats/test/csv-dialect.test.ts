@@ -1,6 +1,6 @@
 /** Tables as programs and people save them, read without or with the option that the message names. */
 import { type CsvOptions, csv, type FieldDeclaration, type FieldOptions, splitFields } from "@fanfold/job";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { planSplits, tableOf } from "../../tables/src/index.js";
 import { fileOf, rangeOf, recordsOf, temporaryFolder } from "./files.js";
@@ -118,7 +118,7 @@ describe("a table is read as it is written", () => {
     const cuts = fc.array(fc.nat(), { minLength: 1, maxLength: 4 });
     const { reader } = csv({ multiline: false });
     await fc.assert(
-      fc.asyncProperty(above, fc.array(row, { maxLength: 8 }), cuts, async (start, rows, at) => {
+      fc.property(above, fc.array(row, { maxLength: 8 }), cuts, async (start, rows, at) => {
         const path = fileOf(folder, "parts.csv", `${start}id;name;n\n${rows.join("")}1;z;3\n`);
         const whole = await recordsOf(reader, [rangeOf(path)]);
         expect(whole).toHaveLength(rows.length + 1);

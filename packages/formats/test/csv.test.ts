@@ -1,6 +1,6 @@
 import { csv } from "@fanfold/job";
 import { parse } from "csv-parse/sync";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { fileOf, type ReadRecord, rangeOf, recordsOf, temporaryFolder } from "./files.js";
 
@@ -113,7 +113,7 @@ describe("reading CSV", () => {
     const row = fc.tuple(fc.oneof(quoted, plain), fc.oneof(quoted, plain), fc.oneof(quoted, plain));
     const rows = fc.array(fc.tuple(row, fc.constantFrom("\n", "\r\n")), { maxLength: 12 });
     await fc.assert(
-      fc.asyncProperty(rows, fc.integer({ min: 1, max: 60 }), async (drawn, blockBytes) => {
+      fc.property(rows, fc.integer({ min: 1, max: 60 }), async (drawn, blockBytes) => {
         // Delimiters alone are an empty row of a spreadsheet.
         const found = drawn.filter(([cells]) => cells.some((cell) => cell.trim() !== ""));
         const text = `a,b,c\n${found.map(([cells, end]) => cells.join(",") + end).join("")}`.toWellFormed();
@@ -152,17 +152,11 @@ describe("reading CSV whose rows are lines", () => {
     const found = fc.array(fc.tuple(line, end), { maxLength: 12 });
     const cuts = fc.array(fc.nat(), { maxLength: 4 });
     await fc.assert(
-      fc.asyncProperty(
-        before,
-        found,
-        cuts,
-        fc.integer({ min: 1, max: 40 }),
-        async (start, rows, at, bytes) => {
-          const text = `${start}"a",b\n${rows.flat().join("")}`;
-          const whole = await recordsOf(reader, [rangeOf(fileOf(folder, "whole.csv", text))]);
-          expect(await readInParts(text, at, bytes)).toEqual(whole);
-        },
-      ),
+      fc.property(before, found, cuts, fc.integer({ min: 1, max: 40 }), async (start, rows, at, bytes) => {
+        const text = `${start}"a",b\n${rows.flat().join("")}`;
+        const whole = await recordsOf(reader, [rangeOf(fileOf(folder, "whole.csv", text))]);
+        expect(await readInParts(text, at, bytes)).toEqual(whole);
+      }),
       { numRuns: 300 },
     );
   });

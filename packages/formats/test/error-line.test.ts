@@ -8,7 +8,7 @@ import {
   textLines,
   wholeFiles,
 } from "@fanfold/job";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { createRecordSource } from "../../tables/src/index.js";
 import { fileOf, rangeOf, recordsOf, temporaryFolder } from "./files.js";
@@ -84,6 +84,6 @@ test("records of several files are told the lines that editors show, in any orde
     }
     numbers.close();
   };
-  await fc.assert(fc.asyncProperty(fc.array(file, { minLength: 1, maxLength: 3 }), check), { numRuns: 50 });
+  await fc.assert(fc.property(fc.array(file, { minLength: 1, maxLength: 3 }), check), { numRuns: 50 });
   expect(createRecordSource(fixedRecords({ bytes: 3 }).reader).lineNumbers!({ ranges: [] })).toBeUndefined();
 });

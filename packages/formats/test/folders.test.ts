@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync } from "node:fs";
 import { join, relative } from "node:path";
 import { csv, inFolders, jsonLines, parquet, type Reader, textLines, type Writer } from "@fanfold/job";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { planSplits } from "../../tables/src/index.js";
 import { createSinkFactory } from "../src/index.js";
@@ -207,7 +207,7 @@ describe.skipIf(!hasPython(["duckdb"], "tables in folders by DuckDB, and ours th
 
   test("reads the folders that Fanfold writes, and the other way round, whatever the values", async () => {
     await fc.assert(
-      fc.asyncProperty(names, async (texts) => {
+      fc.property(names, async (texts) => {
         const rows = texts.map((a, x) => ({ a, x }));
         const pairs = texts.map((a, x) => [a, x]);
         expect(await answer({ out: await written(format, rows) })).toEqual(pairs);

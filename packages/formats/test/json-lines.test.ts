@@ -1,6 +1,6 @@
 import { gzipSync } from "node:zlib";
 import { jsonLines } from "@fanfold/job";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { createRecordSource, planSplits } from "../../tables/src/index.js";
 import { fileOf, rangeOf, recordsOf, temporaryFolder } from "./files.js";
@@ -220,7 +220,7 @@ describe("numbers", () => {
       return { text: `{${texts.join(", ")}}`, value: Object.fromEntries(values) as unknown };
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(line, { maxLength: 5 }), async (lines) => {
+      fc.property(fc.array(line, { maxLength: 5 }), async (lines) => {
         const path = fileOf(folder, "any.jsonl", lines.map(({ text }) => `${text}\n`).join(""));
         const found = await recordsOf(jsonLines().reader, [rangeOf(path)]);
         expect(found.map(({ record }) => record)).toEqual(lines.map(({ value }) => value));

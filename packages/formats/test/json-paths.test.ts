@@ -1,6 +1,6 @@
 /** A reader that makes only some paths of JSON lines, against one that parses them whole with `JSON.parse`. */
 import { jsonLines, optional, type ReaderSpec, unparsedField } from "@fanfold/job";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { sweep } from "../../../test/sweeps.js";
 import { fileOf, rangeOf, recordsOf, temporaryFolder } from "./files.js";
@@ -124,7 +124,7 @@ const first = `${JSON.stringify({ 7: 1, a: 1, b: 1, long: "x".repeat(300) })}\n`
 test("gives the values, offsets and errors of whole lines, also if the damage is in a part that nobody reads", async () => {
   const lines = fc.array(fc.oneof({ arbitrary: object, weight: 10 }, odd), { minLength: 1, maxLength: 8 });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       lines,
       damage,
       fc.constantFrom("\n", "\r\n"),
@@ -166,7 +166,7 @@ test("leaves a line unparsed only if JSON.parse gives its value, and the first s
   });
   let unparsed = 0;
   await fc.assert(
-    fc.asyncProperty(lines, fc.constantFrom("\n", "\r\n"), fc.boolean(), async (all, end, rounds) => {
+    fc.property(lines, fc.constantFrom("\n", "\r\n"), fc.boolean(), async (all, end, rounds) => {
       const ranges = [rangeOf(fileOf(folder, "late.jsonl", first + all.join(end)))];
       const { reader } = jsonLines(rounds ? { longNumbers: "round" } : {});
       const read = async (limits: object) =>

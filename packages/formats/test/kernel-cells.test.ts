@@ -1,7 +1,7 @@
 /** Tables whose cells are not written as usual: kernels read them as the ordinary way does. */
 import { env } from "node:process";
 import { type CsvOptions, csv, type FieldDeclaration } from "@fanfold/job";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, test } from "vitest";
 import { fileOf, rangeOf, recordsOf, temporaryFolder } from "./files.js";
 
@@ -65,6 +65,6 @@ test("whatever their decimals, missing values and comments are", async () => {
     expect(answers[0]).toEqual(answers[1]);
   };
   const rows = fc.array(fc.array(cell, { minLength: 2, maxLength: 2 }), { minLength: 1, maxLength: 3 });
-  await fc.assert(fc.asyncProperty(options, fc.tuple(type, type), rows, check), { numRuns: 400 });
+  await fc.assert(fc.property(options, fc.tuple(type, type), rows, check), { numRuns: 400 });
   expect(read).toBeGreaterThan(20);
 });

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { csv, Decimal, jsonLines } from "@fanfold/job";
 import { type ColumnBatch, putNumberText, rowsOf } from "@fanfold/records";
 import { parse } from "csv-parse/sync";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { jsonTextOf } from "../src/columns/json-text.js";
 import { isoText } from "../src/columns/time-bytes.js";
@@ -52,9 +52,9 @@ describe.each([1, 2, 3, 4])("a random table (%i)", (seed) => {
   });
 });
 
-test("a Date has the text of toISOString(), also that of its own class", () => {
+test("a Date has the text of toISOString(), also that of its own class", async () => {
   const days = Array.from({ length: 160_000 }, (_, day) => day * 86_400_000 - (day % 2));
-  const others = fc.sample(fc.integer({ min: -1e13, max: 3e14 }), 5000);
+  const others = await fc.sample(fc.integer({ min: -1e13, max: 3e14 }), { numRuns: 5000 });
   const dates = [...days, ...others, -1, Date.UTC(10_000, 0) - 1, Date.UTC(10_000, 0)].map(
     (time) => new Date(time),
   );
@@ -170,10 +170,9 @@ describe("nested values in JSON lines", () => {
       withSparseArray: true,
       withTypedArray: true,
     });
-    const values = [...fc.sample(anything, 1500), ...unusual, nestedIn(254, 1n)].flatMap((value) => [
-      value,
-      [value, undefined],
-    ]);
+    const values = [...(await fc.sample(anything, { numRuns: 1500 })), ...unusual, nestedIn(254, 1n)].flatMap(
+      (value) => [value, [value, undefined]],
+    );
     expect((await writtenText(jsonLines(), [batchOf(values)])).split("\n")).toEqual([
       ...values.map((v) => jsonTextOf({ v })),
       "",
@@ -238,13 +237,13 @@ describe("a batch of text rows", () => {
   });
 });
 
-test("a number is written as String() writes it, or left to String()", () => {
+test("a number is written as String() writes it, or left to String()", async () => {
   const decimals = fc
     .tuple(fc.maxSafeInteger(), fc.nat(15), fc.nat(8))
     .map(([n, cut, places]) => Math.trunc(n / 10 ** cut) / 10 ** places);
   const bytes = Buffer.alloc(32);
   let written = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(decimals, fc.double(), fc.integer()), (value) => {
       const end = putNumberText(bytes, 0, value);
       if (end >= 0) written += 1;

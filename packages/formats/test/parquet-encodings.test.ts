@@ -1,5 +1,5 @@
 /** Fanfold's own Snappy, runs and plain strings, against the library's decoder and against each other, also on damaged bytes. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { snappyUncompress } from "hyparquet";
 import { describe, expect, test } from "vitest";
 import { readRuns, runsOf } from "../src/parquet/hybrid-runs.js";
@@ -23,8 +23,8 @@ function unlessThrown<T>(run: () => T): T | undefined {
 }
 
 describe("Snappy", () => {
-  test("is read back by the library and by the kernel", () => {
-    fc.assert(
+  test("is read back by the library and by the kernel", async () => {
+    await fc.assert(
       fc.property(fc.oneof(repeated(part, 3), repeated(part, 700)), (bytes) => {
         const compressed = snappyCompress(bytes);
         const [one, other] = [Buffer.alloc(bytes.length), Buffer.alloc(bytes.length)];
@@ -43,9 +43,9 @@ describe("Snappy", () => {
     expect(output.toString()).toBe("abcabcab");
   });
 
-  test("that is damaged is refused by the kernel, or read as the library reads it", () => {
+  test("that is damaged is refused by the kernel, or read as the library reads it", async () => {
     let refused = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(repeated(part, 4), fc.nat(), fc.nat(255), fc.nat(2), (bytes, place, byte, cut) => {
         const damaged = snappyCompress(bytes).slice(0, cut === 0 ? -1 : undefined);
         damaged[place % damaged.length] = byte;
@@ -61,8 +61,8 @@ describe("Snappy", () => {
 });
 
 describe("runs", () => {
-  test("of every width are read back", () => {
-    fc.assert(
+  test("of every width are read back", async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 16 }),
         repeated(fc.uint8Array({ maxLength: 2 }), 60),
@@ -78,9 +78,9 @@ describe("runs", () => {
     );
   });
 
-  test("of random bytes are left to JavaScript by the kernel, or read alike", () => {
+  test("of random bytes are left to JavaScript by the kernel, or read alike", async () => {
     let read = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 600, size: "max" }),
         fc.integer({ min: 1, max: 31 }),
@@ -99,13 +99,13 @@ describe("runs", () => {
   });
 });
 
-test("plain strings are read in pieces of any size, and not beyond their page", () => {
+test("plain strings are read in pieces of any size, and not beyond their page", async () => {
   const text = fc.oneof(
     fc.string({ maxLength: 14 }),
     fc.string({ unit: "grapheme", maxLength: 3 }),
     fc.nat(300).map((n) => "a".repeat(n)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(text, { minLength: 1, maxLength: 200, size: "max" }), fc.nat(), (texts, place) => {
       const page = Buffer.concat(
         texts.flatMap((each) => [

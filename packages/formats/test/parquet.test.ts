@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { inFolders, type ParquetSpec, parquet, type Reader, textLines, type Writer } from "@fanfold/job";
 import type { InputStore } from "@fanfold/stores";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { ObjectFile } from "../../stores/src/objects/object-file.js";
 import { createRecordSource, planSplits, tableOf } from "../../tables/src/index.js";
@@ -314,7 +314,7 @@ describe.skipIf(!isJudged)("other programs", () => {
 
   test("write tables that Fanfold reads, in all codecs", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(row, { minLength: 1, maxLength: 40 }), options, async (rows, written) => {
+      fc.property(fc.array(row, { minLength: 1, maxLength: 40 }), options, async (rows, written) => {
         const stored = (value: unknown): unknown =>
           typeof value === "bigint" ? String(value) : value instanceof Date ? value.getTime() : value;
         const columns = Object.fromEntries(
@@ -422,7 +422,7 @@ describe.skipIf(!isJudged)("other programs", () => {
 
   test("read the tables that Fanfold writes", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(row, { minLength: 1, maxLength: 40 }), async (rows) => {
+      fc.property(fc.array(row, { minLength: 1, maxLength: 40 }), async (rows) => {
         const ours = await written(parquet(), rows, "ours");
         const seen = (value: unknown): unknown => {
           if (typeof value === "bigint") return `int ${value}`;

@@ -100,7 +100,7 @@ export function randomTable(below: Below, rows: number, types: readonly Kind[]):
     };
   });
   const batches: ColumnBatch[] = [];
-  for (let left = rows; left > 0; ) {
+  for (let left = rows; left > 0;) {
     const count = Math.min(left, pick([1, 100, 4096, 5000]));
     batches.push({ count, columns: columns.map((column) => column(count)) });
     left -= count;

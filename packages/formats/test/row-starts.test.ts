@@ -1,6 +1,6 @@
 /** Large files of CSV are cut between rows, though fields may hold line breaks. */
 import { type CsvOptions, csv, type InputRange } from "@fanfold/job";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { createRecordSource, planSplits } from "../../tables/src/index.js";
 import { fileOf, rangeOf, temporaryFolder } from "./files.js";
@@ -58,7 +58,7 @@ describe("CSV whose fields may hold line breaks", () => {
       fc.integer({ min: 1, max: 50 }),
     );
     await fc.assert(
-      fc.asyncProperty(given, async ([lines, options, splitBytes]) => {
+      fc.property(given, async ([lines, options, splitBytes]) => {
         const path = fileOf(folder, "rows.csv", `a,b\nx,y\nx,y\n${lines.join("")}`);
         const told = { delimiter: ",", fill: false, skip: 0, ...options };
         const whole = await rowsOf(told, [rangeOf(path)]);

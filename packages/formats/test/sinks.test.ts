@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from
 import { join } from "node:path";
 import { csv, jsonLines, splitFields, textLines, tsv } from "@fanfold/job";
 import type { InternalWriterSpec, RecordSink, SinkSummary } from "@fanfold/records";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { createSinkFactory, readRecords } from "../src/index.js";
 import { rangeOf, recordsOf, temporaryFolder } from "./files.js";
@@ -44,7 +44,7 @@ describe("tsv", () => {
     const text = fc.string({ unit: character, maxLength: 12 });
     const { reader } = splitFields({ fields: [0, 1], escapes: true });
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.tuple(text, text), { maxLength: 20 }), async (list) => {
+      fc.property(fc.array(fc.tuple(text, text), { maxLength: 20 }), async (list) => {
         const { path } = written(writer, pairs(...list));
         const found = await recordsOf(reader, [rangeOf(path)]);
         expect(found.map(({ record }) => record)).toEqual(list);
@@ -89,11 +89,11 @@ describe("tsv", () => {
     expect(written(writer, values("a\tb", [1, "c"], { d: 2 })).text).toBe('a\\tb\n1\tc\n{"d":2}\n');
   });
 
-  test("never writes two different strings the same way", () => {
+  test("never writes two different strings the same way", async () => {
     const lineOf = (text: string): string => written(writer, values(text)).text;
     const unit = fc.constantFrom("\t", "\\", "t", "n", "\n", "\r", "\uD800", "\uDC00", "u", "D800", "\uFFFD");
     const string = fc.array(unit, { maxLength: 4 }).map((units) => units.join(""));
-    fc.assert(
+    await fc.assert(
       fc.property(string, string, (a, b) => {
         expect(lineOf(a) === lineOf(b)).toBe(a === b);
       }),
@@ -159,7 +159,7 @@ describe("jsonLines", () => {
 
   test("reads back what plain JSON values were written", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.jsonValue()), async (list) => {
+      fc.property(fc.array(fc.jsonValue()), async (list) => {
         const { path } = written(writer, values(...list));
         expect(
           (await recordsOf(jsonLines({ lines: true }).reader, [rangeOf(path)])).map((found) => found.record),
@@ -225,7 +225,7 @@ describe("csv", () => {
   test("reads back what it wrote", async () => {
     const cell = fc.oneof(fc.string(), fc.constantFrom("", '"', ",", "\n", "\r", "\r\n", "é"));
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.tuple(cell, cell)), async (list) => {
+      fc.property(fc.array(fc.tuple(cell, cell)), async (list) => {
         const { path } = written(csv().writer, pairs(...list));
         const found = await recordsOf(csv().reader, [rangeOf(path)]);
         expect(found.map((row) => row.record)).toEqual(list.map(([key, value]) => ({ key, value })));

@@ -1,5 +1,5 @@
 import { textLines } from "@fanfold/job";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { createRecordSource } from "../../tables/src/index.js";
 import { fileOf, type ReadRecord, rangeOf, recordsOf, temporaryFolder } from "./files.js";
@@ -82,7 +82,7 @@ describe("splitting text into lines", () => {
       "x".repeat(70),
     );
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(piece, { maxLength: 60 }),
         fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 5 }),
         fc.integer({ min: 1, max: 40 }),

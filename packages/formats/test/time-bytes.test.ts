@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { dateValue } from "../src/columns/date-values.js";
 import { isoTimeAt } from "../src/columns/time-bytes.js";
@@ -9,14 +9,14 @@ const texts = fc
   .integer({ min: Date.UTC(1000, 0), max: Date.UTC(9999, 11) })
   .map((time) => new Date(time).toISOString());
 
-test("the bytes of a usual time are read as Date.parse reads its text", () => {
+test("the bytes of a usual time are read as Date.parse reads its text", async () => {
   const property = fc.property(texts, fc.constantFrom(10, 19, 21, 22, 23), (whole, length) => {
     fc.pre(!whole.includes("-02-29"));
     const text = whole.slice(0, length);
     const inUtc = length === 10 ? text : `${text}Z`;
     expect([read(inUtc), read(text.replace("T", " "))]).toEqual(Array(2).fill(Date.parse(inUtc)));
   });
-  fc.assert(property, { numRuns: 3_000 });
+  await fc.assert(property, { numRuns: 3_000 });
 });
 
 test("a damaged time is left to the general parser, or has that parser's value", () => {

@@ -1,6 +1,6 @@
 /** The short cut for tables without anything special finds what the closer look finds. */
 import { csv } from "@fanfold/job";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { studiedDialect } from "../src/csv/csv-dialect.js";
 import type { CsvDialect } from "../src/csv/csv-rows.js";
@@ -37,7 +37,7 @@ const text = fc
     return plain.slice(0, at) + more + plain.slice(at);
   });
 
-test("of any table that it takes", () => {
+test("of any table that it takes", async () => {
   let taken = 0;
   const problem = (_: number, reason: string): Error => new Error(reason);
   const check = (given: string, isWhole: boolean, delimiter: string | undefined): void => {
@@ -48,7 +48,7 @@ test("of any table that it takes", () => {
     taken += 1;
     expect(found).toEqual(studiedDialect({ text: given, isWhole }, reader, problem));
   };
-  fc.assert(fc.property(text, fc.boolean(), fc.option(separator, { nil: undefined }), check), {
+  await fc.assert(fc.property(text, fc.boolean(), fc.option(separator, { nil: undefined }), check), {
     numRuns: 5000,
   });
   expect(taken).toBeGreaterThan(100);

@@ -6,14 +6,7 @@
 import type { AttemptId } from "@fanfold/scheduler";
 
 export type AttemptState =
-  | "running"
-  | "won"
-  | "refused"
-  | "failed"
-  | "exited"
-  | "fetchFailed"
-  | "lost"
-  | "stopped";
+  "running" | "won" | "refused" | "failed" | "exited" | "fetchFailed" | "lost" | "stopped";
 
 /**
  * The attempt states, indexed by the values in the `state` column. `refused` means that it finished, but

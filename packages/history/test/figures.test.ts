@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { histogramOf, quantilesOf, skewVerdict } from "../src/index.js";
 
@@ -13,9 +13,9 @@ function verdictOf(kind: "map" | "reduce", tasks: ReturnType<typeof task>[]) {
 }
 
 describe("quantiles and histograms", () => {
-  it("are values that occur, in order, and every value is in one bar", () => {
+  it("are values that occur, in order, and every value is in one bar", async () => {
     const values = fc.array(fc.double({ min: 0, max: 1e9, noNaN: true }), { minLength: 1, maxLength: 200 });
-    fc.assert(
+    await fc.assert(
       fc.property(values, (list) => {
         const { min, p25, p50, p75, p95, max, count } = quantilesOf(Float64Array.from(list));
         const shown = [min, p25, p50, p75, p95, max];

@@ -12,8 +12,7 @@ export type Warn = (warning: Warning) => void;
 
 /** A warning in a message, a log or a cache. Releases before 0.8.0 stored it without a code, or as a text. */
 export type StoredWarning =
-  | string
-  | { readonly code?: string | undefined; readonly text: string; readonly topic?: string | undefined };
+  string | { readonly code?: string | undefined; readonly text: string; readonly topic?: string | undefined };
 
 export function warningOf(stored: StoredWarning): Warning {
   if (typeof stored === "string") return { code: "UNCLASSIFIED", text: stored };

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type Aggregator,
@@ -103,7 +103,7 @@ describe("approxDistinct", () => {
   });
 });
 
-it("quantiles are within 1 % of the sorted values, however these are split", () => {
+it("quantiles are within 1 % of the sorted values, however these are split", async () => {
   const ranks = [0, 0.07, 0.5, 0.99, 1];
   const number = fc.oneof(
     fc.integer({ min: -50, max: 50 }),
@@ -122,7 +122,7 @@ it("quantiles are within 1 % of the sorted values, however these are split", () 
       expect(merged(quantiles(ranks), [values.slice(cut), values.slice(0, cut)])).toEqual(got);
     },
   );
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 it("defineAggregator refuses a function that is missing, misspelled or returns no state", () => {

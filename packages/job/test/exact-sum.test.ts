@@ -43,8 +43,8 @@ const anyFinite = fc.oneof(
 const anyValues = fc.array(anyFinite, { maxLength: 30 });
 
 describe("an exact sum", () => {
-  test("is the double nearest to what the values add up to", () => {
-    fc.assert(
+  test("is the double nearest to what the values add up to", async () => {
+    await fc.assert(
       fc.property(anyValues, (values) => {
         expect(sumOf(values).value).toBe(roundedOf(values.reduce((all, value) => all + unitsOf(value), 0n)));
       }),
@@ -52,9 +52,9 @@ describe("an exact sum", () => {
     );
   });
 
-  test("is the same in any order, and in any parts", () => {
+  test("is the same in any order, and in any parts", async () => {
     const cuts = fc.array(fc.nat({ max: 30 }), { maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(anyValues, fc.nat(), cuts, (values, seed, at) => {
         const expected = sumOf(values);
         const shuffled = values.map((value, i) => ({ value, rank: Math.imul(i + 1, seed | 1) }));
@@ -70,8 +70,8 @@ describe("an exact sum", () => {
     );
   });
 
-  test("is written down as few doubles, each the nearest to what those before it leave", () => {
-    fc.assert(
+  test("is written down as few doubles, each the nearest to what those before it leave", async () => {
+    await fc.assert(
       fc.property(anyValues, (values) => {
         let rest = values.reduce((all, value) => all + unitsOf(value), 0n);
         for (const part of sumOf(values).parts()) {

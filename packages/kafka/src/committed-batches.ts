@@ -18,7 +18,7 @@ export async function* committedBatches(
     fetching?.catch(() => undefined);
     return fetching;
   };
-  for (let [offset, next] = [from, ahead(from)]; next !== undefined; ) {
+  for (let [offset, next] = [from, ahead(from)]; next !== undefined;) {
     const fetched = await next;
     if (fetched === undefined) {
       const start = (await session.offsets("start"))[partition]!;

@@ -162,7 +162,7 @@ export function dividedRanges(ranges: readonly OffsetRange[], splits: number | u
   const lists: OffsetRange[][] = [];
   let room = 0;
   for (const [partition, first, to] of ranges)
-    for (let from = first; from < to; ) {
+    for (let from = first; from < to;) {
       if (room === 0 || lists.at(-1)!.length === rangesMax) {
         lists.push([]);
         room = size;

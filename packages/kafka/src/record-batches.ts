@@ -32,7 +32,7 @@ const bits = { codec: 7, hasAppendTime: 8, isTransactional: 16, isControl: 32 } 
 /** Returns the complete batches. A broker cuts off the last one at the size that was asked for. */
 export function batchesIn(all: Buffer, { crc32c }: ClientPackage): StoredBatch[] {
   const batches: StoredBatch[] = [];
-  for (let start = 0; start + at.epoch <= all.length; ) {
+  for (let start = 0; start + at.epoch <= all.length;) {
     const end = start + at.epoch + all.readUInt32BE(start + at.length);
     if (end > all.length) break;
     const bytes = all.subarray(start, end);

@@ -1,17 +1,17 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { dividedRanges, positionAfter, rangesBetween, type TopicPosition } from "../src/offset-ranges.js";
 
 const rules = { skipLost: false, warn: () => expect.unreachable() };
 
-it("gives each offset to one split of one run, while the topic grows and loses what is loaded", () => {
+it("gives each offset to one split of one run, while the topic grows and loses what is loaded", async () => {
   const round = fc.record({
     added: fc.array(fc.nat(30), { maxLength: 6 }),
     maxMessages: fc.option(fc.integer({ min: 1, max: 40 }), { nil: undefined }),
     splits: fc.option(fc.integer({ min: 1, max: 9 }), { nil: undefined }),
     trims: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(round, { maxLength: 8 }), (rounds) => {
       let since: TopicPosition | undefined;
       const [start, end, read]: [number[], number[], number[][]] = [[], [], []];

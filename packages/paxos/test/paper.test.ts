@@ -1,5 +1,5 @@
 /** A walk through "Paxos Made Simple" (Lamport, 2001), a section a test. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type Acceptor,
@@ -124,9 +124,9 @@ describe("§2.4 progress", () => {
 });
 
 describe("§2.5 the implementation", () => {
-  it("any schedule of any number of proposers, with loss, repetition and reordering, chooses at most one value", () => {
+  it("any schedule of any number of proposers, with loss, repetition and reordering, chooses at most one value", async () => {
     const schedule = fc.array(fc.nat(1_000), { maxLength: 150 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(3, 5),
         fc.integer({ min: 1, max: 4 }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { paxosRules } from "../src/index.js";
 import { Sessions } from "../src/log/sessions.js";
@@ -6,9 +6,9 @@ import { Sessions } from "../src/log/sessions.js";
 const limits = { sessionsMax: 3, outcomesPerSession: 4 };
 
 describe("client sessions", () => {
-  it("apply each command once, whatever is retried, and whenever the table goes through a snapshot", () => {
+  it("apply each command once, whatever is retried, and whenever the table goes through a snapshot", async () => {
     const step = fc.record({ ahead: fc.nat(3), snapshot: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         let sessions = new Sessions(limits, paxosRules);
         sessions.open(1);

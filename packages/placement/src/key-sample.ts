@@ -29,7 +29,7 @@ export function packKeys(keys: readonly Uint8Array[]): Uint8Array {
 export function unpackKeys(packed: Uint8Array): Uint8Array[] {
   const keys: Uint8Array[] = [];
   const view = new DataView(packed.buffer, packed.byteOffset, packed.length);
-  for (let at = 0; at + lengthBytes <= packed.length; ) {
+  for (let at = 0; at + lengthBytes <= packed.length;) {
     const start = at + lengthBytes;
     const end = start + view.getUint32(at, true);
     if (end > packed.length) break;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { HashRing, textHash } from "../src/index.js";
 
@@ -51,9 +51,9 @@ describe("spread", () => {
 });
 
 describe("members coming and going", () => {
-  it("is the same ring whatever the order in which members came, or whether some were there in between", () => {
+  it("is the same ring whatever the order in which members came, or whether some were there in between", async () => {
     const ids = fc.uniqueArray(fc.string({ maxLength: 6 }), { minLength: 1, maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(ids, fc.string({ minLength: 7, maxLength: 8 }), fc.nat(7), (order, passer, seed) => {
         const options = { pointsPerWeight: 8 };
         const weightOf = (id: string): number => 1 + ((id.length + seed) % 3);

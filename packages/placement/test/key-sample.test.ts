@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { boundariesOf as boundariesOfPacked, packKeys } from "../src/index.js";
 
@@ -14,8 +14,8 @@ function compare(a: Uint8Array, b: Uint8Array): number {
 }
 
 describe("boundaries of a total order", () => {
-  it("ascend strictly, are keys of the sample, and are fewer than the partitions", () => {
-    fc.assert(
+  it("ascend strictly, are keys of the sample, and are fewer than the partitions", async () => {
+    await fc.assert(
       fc.property(samples, fc.integer({ min: 1, max: 9 }), (drawn, partitions) => {
         const boundaries = boundariesOf(drawn, partitions);
         expect(boundaries.length).toBeLessThan(partitions);
@@ -27,8 +27,8 @@ describe("boundaries of a total order", () => {
     );
   });
 
-  it("do not depend on how the sample was split up or ordered", () => {
-    fc.assert(
+  it("do not depend on how the sample was split up or ordered", async () => {
+    await fc.assert(
       fc.property(samples, fc.integer({ min: 1, max: 9 }), (drawn, partitions) => {
         const whole = [drawn.flat().reverse()];
         expect(boundariesOf(whole, partitions)).toEqual(boundariesOf(drawn, partitions));

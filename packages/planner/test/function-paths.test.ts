@@ -1,5 +1,5 @@
 /** A function must give the same result, or the same error, for a row with only the paths that it is said to read. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { outermost, pathsReadBy } from "../src/function-paths.js";
 import { TopFunctions } from "../src/syntax-tree.js";
@@ -73,7 +73,7 @@ function pruned(value: unknown, paths: readonly (readonly string[])[]): unknown 
   return Object.fromEntries(kept.map(([name, inner]) => [name, pruned(inner, within(name))]));
 }
 
-test.each(functions)("%s reads %s", (source, expected) => {
+test.each(functions)("%s reads %s", async (source, expected) => {
   const f = new Function(`${helpers}\nreturn ${source};`)() as (row: unknown) => unknown;
   const paths = outermost(pathsReadBy(f, top));
   expect(paths.map((path) => path.join(".")).join(" ")).toBe(expected);
@@ -84,5 +84,7 @@ test.each(functions)("%s reads %s", (source, expected) => {
       return String(error);
     }
   };
-  fc.assert(fc.property(anyValue, (row) => void expect(outcome(pruned(row, paths))).toEqual(outcome(row))));
+  await fc.assert(
+    fc.property(anyValue, (row) => void expect(outcome(pruned(row, paths))).toEqual(outcome(row))),
+  );
 });

@@ -1,5 +1,5 @@
 import { columnSpecs, list, struct } from "@fanfold/job";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { postgres, postgresSink } from "../src/index.js";
 import { conditionOf } from "../src/source/splits.js";
@@ -22,7 +22,7 @@ describe("the text of COPY", () => {
   it("gives back every text, wherever its bytes are cut", async () => {
     const rows = fc.array(fc.string({ unit: "grapheme" }), { minLength: 1, maxLength: 20 });
     await fc.assert(
-      fc.asyncProperty(rows, fc.integer({ min: 1, max: 9 }), async (texts, size) => {
+      fc.property(rows, fc.integer({ min: 1, max: 9 }), async (texts, size) => {
         const bytes = Buffer.from(texts.map((text) => `${encodedColumn(text)}\n`).join(""));
         async function* chunks(): AsyncGenerator<Buffer> {
           for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size);
@@ -45,10 +45,10 @@ describe("columns", () => {
   const typeOf = (id: number, name = "type") => ({ id, name, modifier: -1, delimiter: "," });
   const warn = (): void => undefined;
 
-  it("write and read arrays and JSON alike", () => {
+  it("write and read arrays and JSON alike", async () => {
     const texts = fc.array(fc.option(fc.string()), { maxLength: 5 });
     const parse = columnParser({ ...typeOf(1_009), element: typeOf(25) }, warn);
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (values) => {
         expect(parse(columnText(values, column("text[]"))!)).toEqual(values);
       }),

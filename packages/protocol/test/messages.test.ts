@@ -1,6 +1,6 @@
 import { FanfoldError } from "@fanfold/job";
 import type { TaskAssignment } from "@fanfold/scheduler";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Packr } from "msgpackr";
 import { describe, expect, it } from "vitest";
 import {
@@ -113,8 +113,8 @@ describe("a bundle", () => {
 });
 
 describe("credentials", () => {
-  it("pass whatever the bytes of the key are", () => {
-    fc.assert(
+  it("pass whatever the bytes of the key are", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 32, maxLength: 32 }), (bytes) => {
         const tokenKey = Buffer.from(bytes).toString("base64url");
         const order: CoordinatorToWorker = {
@@ -223,7 +223,7 @@ describe("a malformed message", () => {
     expect(({} as { admin?: boolean }).admin).toBeUndefined();
   });
 
-  it("of random bytes or a damaged frame is refused by every decoder, and nothing else happens", () => {
+  it("of random bytes or a damaged frame is refused by every decoder, and nothing else happens", async () => {
     const codecs = [
       workerCodec,
       coordinatorCodec,
@@ -247,7 +247,7 @@ describe("a malformed message", () => {
         copy[at % copy.length] = byte;
         return copy;
       });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(fc.uint8Array({ maxLength: 200 }), damaged),
         fc.constantFrom(...codecs),

@@ -162,8 +162,7 @@ export interface RecordSink {
  * line.
  */
 export type GatheredLayout =
-  | { readonly kind: "fixedRecords"; readonly bytes: number }
-  | { readonly kind: "textLines" };
+  { readonly kind: "fixedRecords"; readonly bytes: number } | { readonly kind: "textLines" };
 
 /** The content of a raw key or value: UTF-8 text, bytes, or nothing (`null` and `undefined`). */
 export type RawKind = "text" | "bytes" | "none";

@@ -54,7 +54,7 @@ function scanLines(layout: FieldLayout, lines: readonly string[]): (unknown[] | 
   const bytes = Buffer.from(`${lines.join("\n")}\n`);
   const scanFrom = scanner(layout, bytes.toString());
   const found: (unknown[] | "odd")[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const { cells, needsFallback, end } = scanFrom(at);
     found.push(...cells);
     if (needsFallback) found.push("odd");
@@ -129,10 +129,10 @@ describe("numbers", () => {
     /^-?\d+\.0+$/.test(text) && !Number.isSafeInteger(Number(text));
   const mayBeLeft = (text: string): boolean => hasManyDigits(text) || isLongWhole(text);
 
-  test("are rounded as JavaScript rounds them", () => {
+  test("are rounded as JavaScript rounds them", async () => {
     expectRead(numerals);
     const texts = fc.array(numeral, { minLength: 1, maxLength: 100, size: "max" });
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (drawn) => {
         expectRead(drawn.filter((text) => !mayBeLeft(text)));
         for (const text of drawn.filter(mayBeLeft)) expectReadOrLeft(text);
@@ -195,7 +195,7 @@ describe("numbers", () => {
 });
 
 describe("JSON strings", () => {
-  test("are read with their escapes", () => {
+  test("are read with their escapes", async () => {
     const escaped = fc.constantFrom(
       "\\/",
       "\\\\",
@@ -220,7 +220,7 @@ describe("JSON strings", () => {
     const text = fc
       .array(fc.oneof(escaped, unicode, plain), { maxLength: 12 })
       .map((parts) => `"${parts.join("")}"`);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(text, { minLength: 1, maxLength: 20 }), (texts) => {
         const found = scan(
           json(string),
@@ -273,7 +273,7 @@ test("a name with half a surrogate pair may be a declared one, and leaves its li
   expect(scan(json(optional), `${lines.join("\n")}\n`)).toEqual({ cells: [[2]], needsFallback: true });
 });
 
-test("names that differ in one letter only, and change places or are missing, are told apart", () => {
+test("names that differ in one letter only, and change places or are missing, are told apart", async () => {
   const optional = { ...number, isOptional: true };
   const name = fc.tuple(fc.integer({ min: 1, max: 40 }), fc.nat()).map(([length, at]) => {
     const rest = "m".repeat(at % length);
@@ -281,7 +281,7 @@ test("names that differ in one letter only, and change places or are missing, ar
     return [`${rest}a${end}`, `${rest}b${end}`] as const;
   });
   const members = fc.constantFrom<readonly number[]>([0, 1], [1, 0], [0], [1], []);
-  fc.assert(
+  await fc.assert(
     fc.property(name, fc.array(members, { minLength: 1, maxLength: 12 }), (names, lines) => {
       const text = lines.map((line) => `{${line.map((i) => `"${names[i]!}":${i + 1}`).join()}}\n`).join("");
       const found = scan(json({ ...optional, name: names[0] }, { ...optional, name: names[1] }), text);
@@ -291,7 +291,7 @@ test("names that differ in one letter only, and change places or are missing, ar
   );
 });
 
-test("members that come and go, as long as in the line before or not, are read as JSON.parse reads them", () => {
+test("members that come and go, as long as in the line before or not, are read as JSON.parse reads them", async () => {
   const kinds = {
     string: [0, 1, 14, 15, 16, 30, 31, 32, 33, 70].map(
       (length) => `"${"},é".repeat(length).slice(0, length)}"`,
@@ -348,7 +348,7 @@ test("members that come and go, as long as in the line before or not, are read a
       return "odd";
     }
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line, { minLength: 1, maxLength: 30 }), fc.boolean(), (drawn, isSorted) => {
       const lines = drawn.map((members) => `{${(isSorted ? members.toSorted() : members).join()}}`);
       expect(scanLines(json(...fields), lines)).toEqual(lines.map(cellsOf));
@@ -377,7 +377,7 @@ test("white space between the parts of objects may change from line to line", ()
   expect(found).toEqual({ cells: new Array(4).fill([1, "a"]), needsFallback: false });
 });
 
-test("cells of rows, as long as in the row before or not, are read as they were written", () => {
+test("cells of rows, as long as in the row before or not, are read as they were written", async () => {
   const texts = [0, 1, 15, 16, 30, 31, 32, 33, 70].map((length) => "1é,".repeat(length).slice(0, length));
   const quoted = [...texts, "a,".repeat(40)].map((text) => [`"${text}"`, text || undefined] as const);
   const numbers = ["0", "007", "12345678", "123456789", "-5", "+5", "2147483647"].map(
@@ -429,7 +429,7 @@ test("cells of rows, as long as in the row before or not, are read as they were 
   };
   const row = fc.tuple(...cells.map((_, index) => cell(index)));
   const lineEnd = fc.constantFrom("\n", "\n", "\n", "\r\n");
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(row, lineEnd), { minLength: 1, maxLength: 40 }),
       fc.nat(3),

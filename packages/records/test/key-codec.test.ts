@@ -1,5 +1,5 @@
 import { FanfoldError, type Key } from "@fanfold/job";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { descendingKey } from "../src/codec/descending-key.js";
 import { decodeKey, encodeKey } from "../src/index.js";
@@ -20,15 +20,15 @@ function refusal(key: unknown): FanfoldError {
 }
 
 describe("keys as bytes", () => {
-  test("come back equal in the documented sense", () => {
-    fc.assert(
+  test("come back equal in the documented sense", async () => {
+    await fc.assert(
       fc.property(anyKey, (key) => compareKeys(decodeKey(encodeKey(key)), key) === 0),
       { numRuns: 2000 },
     );
   });
 
-  test("sort as the documentation says, and are equal only for equal keys", () => {
-    fc.assert(
+  test("sort as the documentation says, and are equal only for equal keys", async () => {
+    await fc.assert(
       fc.property(anyKey, anyKey, (a, b) => {
         expect(bytesOrder(a, b)).toBe(compareKeys(a, b));
       }),
@@ -36,10 +36,10 @@ describe("keys as bytes", () => {
     );
   });
 
-  test("are the same in a flat tuple, in a nested one and, complemented, in descending order", () => {
+  test("are the same in a flat tuple, in a nested one and, complemented, in descending order", async () => {
     const zeros = [0, 1, 2_045, 2_046, 2_047].map((length): Key => [new Uint8Array(length)]);
     const tuples = fc.oneof(fc.constantFrom(...zeros), fc.array(fc.oneof(anyKey, fc.uint8Array())));
-    fc.assert(
+    await fc.assert(
       fc.property(tuples, (tuple) => {
         const nested = Buffer.from(encodeKey([tuple]));
         expect(nested.subarray(1, -1).equals(encodeKey(tuple))).toBe(true);
@@ -127,8 +127,8 @@ describe("keys as bytes", () => {
     }
   });
 
-  test("never crash the decoder but with SEGMENT_CORRUPT, whatever the bytes", () => {
-    fc.assert(
+  test("never crash the decoder but with SEGMENT_CORRUPT, whatever the bytes", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 30, max: 12 }), (bytes) => {
         try {
           decodeKey(bytes);

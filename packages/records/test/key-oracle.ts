@@ -1,6 +1,6 @@
 /** Order and equality of keys as `packages/job/src/values/key.ts` documents them, written without any bytes. */
 import type { Key } from "@fanfold/job";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 function rankOf(key: Key): number {
   if (key === null) return 0;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { keyHash } from "../src/hash/key-hash.js";
 import { KeyTable } from "../src/hash/key-table.js";
@@ -50,8 +50,8 @@ it.each([
   expect(asked.filter((key) => index.find(key) !== (known.get(key) ?? -1))).toEqual([]);
 });
 
-it("numbers keys as their encodings tell them apart, and equal keys have one hash", () => {
-  fc.assert(
+it("numbers keys as their encodings tell them apart, and equal keys have one hash", async () => {
+  await fc.assert(
     fc.property(fc.array(key, { maxLength: 600, size: "max" }), (keys) => {
       const index = new KeyTable();
       const known = new Map<string, readonly [number, number]>();

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { createRequire } from "node:module";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { compressLz4, decompressLz4 } from "../src/kernel/lz4.js";
 import { scriptCompress, scriptDecompress } from "../src/kernel/lz4-script.js";
@@ -34,8 +34,8 @@ function scripted(stored: Buffer): Buffer | undefined {
   return scriptDecompress(stored.subarray(4), plain) ? plain : undefined;
 }
 
-test("the kernel and JavaScript write the same blocks, and agree with lz4-napi in both directions", () => {
-  fc.assert(
+test("the kernel and JavaScript write the same blocks, and agree with lz4-napi in both directions", async () => {
+  await fc.assert(
     fc.property(inputs, (plain) => {
       const stored = Buffer.from(compressLz4(plain));
       const own = Buffer.alloc(2 * plain.length + 16);
@@ -49,9 +49,9 @@ test("the kernel and JavaScript write the same blocks, and agree with lz4-napi i
   );
 });
 
-test("a damaged block is refused, or gives the same bytes on both paths", () => {
+test("a damaged block is refused, or gives the same bytes on both paths", async () => {
   let refused = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(inputs, fc.nat(), fc.nat(255), fc.boolean(), (plain, place, byte, isCut) => {
       const stored = Buffer.from(compressLz4(plain));
       const at = 4 + (place % (stored.length - 4));

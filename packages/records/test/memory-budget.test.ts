@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { MemoryBudget, memoryShares } from "../src/memory-budget.js";
 
@@ -27,9 +27,9 @@ test("a reservation grows only into free memory, and frees what it gives up", ()
   expect([writer.tryResize(10), memory.freeBytes]).toEqual([true, -1110]);
 });
 
-test("readers and writers never change the size of a buffer", () => {
+test("readers and writers never change the size of a buffer", async () => {
   const uses = Object.keys(memoryShares) as (keyof typeof memoryShares)[];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.constantFrom(...uses), fc.nat(2000))), (steps) => {
       const [quiet, busy] = [new MemoryBudget(4096), new MemoryBudget(4096)];
       for (const [use, bytes] of steps) {

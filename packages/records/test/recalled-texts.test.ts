@@ -56,10 +56,10 @@ const text = fc.oneof(
 );
 
 describe("texts of columns", () => {
-  test("are what they are, however often they were met", () => {
+  test("are what they are, however often they were met", async () => {
     const columns = new Columns();
     const columnTexts = fc.array(fc.option(text, { nil: undefined }), { maxLength: 64 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(3), columnTexts), { maxLength: 8 }), (parts) => {
         for (const [column, texts] of parts) expect(columns.read(column, texts)).toEqual(texts);
       }),

@@ -1,5 +1,5 @@
 /** Rows that are encoded from columns, or decoded into them, must equal those of the plain codec, which handles one object at a time. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { encodeValue } from "../src/codec/codec.js";
 import { Utf8Texts, viewOf } from "../src/codec/utf8-texts.js";
@@ -155,7 +155,7 @@ describe("a BatchEncoder", () => {
     );
   }
 
-  it("encodes any series of batches, with changing kinds and repeated names", () => {
+  it("encodes any series of batches, with changing kinds and repeated names", async () => {
     const large = ["x".repeat(20_000), "short", 5];
     const column = fc.record({
       name: fc.constantFrom("a", "bcd", "7", "größe"),
@@ -166,7 +166,7 @@ describe("a BatchEncoder", () => {
       ] as (typeof kinds)[number]),
       picks: fc.option(fc.array(fc.nat(), { minLength: 2, maxLength: 2 })),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.array(column, { minLength: 1, maxLength: 3 })), (batches) => {
         const encoder = new BatchEncoder();
         for (const batch of batches) {

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { FanfoldError } from "@fanfold/job";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeValue, encodeValue } from "../src/index.js";
 import { valueBytesMax } from "../src/limits.js";
@@ -43,8 +43,8 @@ function refusal(value: unknown): FanfoldError {
 }
 
 describe("values as bytes", () => {
-  test("come back as they were, -0, NaN, field order and null prototypes included", () => {
-    fc.assert(
+  test("come back as they were, -0, NaN, field order and null prototypes included", async () => {
+    await fc.assert(
       fc.property(plain, (value) => {
         const back = decodeValue(encodeValue(value));
         expect(isDeepStrictEqual(back, value)).toBe(true);
@@ -55,8 +55,8 @@ describe("values as bytes", () => {
     );
   });
 
-  test("are the same bytes for the same value", () => {
-    fc.assert(
+  test("are the same bytes for the same value", async () => {
+    await fc.assert(
       fc.property(plain, (value) => {
         const bytes = Buffer.from(encodeValue(value));
         expect(bytes.equals(encodeValue(decodeValue(bytes)))).toBe(true);
@@ -148,8 +148,8 @@ describe("values as bytes", () => {
     expect(() => decodeValue(bytes)).toThrow(expect.objectContaining({ code: "SEGMENT_CORRUPT" }));
   });
 
-  test("never crash the decoder but with SEGMENT_CORRUPT, whatever the bytes", () => {
-    fc.assert(
+  test("never crash the decoder but with SEGMENT_CORRUPT, whatever the bytes", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 30, max: 0x30 }), (bytes) => {
         try {
           decodeValue(bytes);

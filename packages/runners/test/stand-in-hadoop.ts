@@ -124,7 +124,7 @@ function storedIn(folder: string): readonly MapInput[] {
 }
 
 function* pairsOf(output: Buffer): Generator<Pair> {
-  for (let at = 0; at < output.length; ) {
+  for (let at = 0; at < output.length;) {
     const keyEnd = at + 4 + output.readInt32BE(at);
     const end = keyEnd + 4 + output.readInt32BE(keyEnd);
     yield { key: output.subarray(at + 4, keyEnd), bytes: output.subarray(at, end) };

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type AttemptId, formatAttemptId, isSameAttempt, parseAttemptId } from "../src/index.js";
 
@@ -11,8 +11,8 @@ const ids: fc.Arbitrary<AttemptId> = fc.record({
 });
 
 describe("attempt ids", () => {
-  it("read back as they were written, also when the job's id looks like the rest", () => {
-    fc.assert(
+  it("read back as they were written, also when the job's id looks like the rest", async () => {
+    await fc.assert(
       fc.property(ids, (id) => {
         expect(parseAttemptId(formatAttemptId(id))).toEqual(id);
       }),

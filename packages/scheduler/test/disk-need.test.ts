@@ -63,7 +63,7 @@ it("does not take small splits for as large as those that ran first", () => {
     ranges: split.ranges.map((range) => ({ ...range, start: 0, end: index < 2 ? 100 * mebibyte : mebibyte })),
   }));
   const driver = begun(0, 0, keeping, new Driver({ list: () => ({ splits: uneven }) }));
-  for (let large = 0; large < 2; )
+  for (let large = 0; large < 2;)
     for (const task of driver.running()) {
       if (task.attempt.task < 2) large += 1;
       const bytesOut = uneven[task.attempt.task]!.ranges[0]!.end / 2;

@@ -11,7 +11,7 @@ function placement(workerIds: readonly string[], slots: number): Map<number, str
   for (const id of workerIds) driver.join(id, slots);
   driver.submit(spec(tasks, 1));
   const placed = new Map<number, string>();
-  for (let isBusy = true; isBusy && placed.size < tasks; ) {
+  for (let isBusy = true; isBusy && placed.size < tasks;) {
     isBusy = false;
     for (const id of workerIds) {
       const next = driver.running(id).find(({ kind }) => kind === "map");

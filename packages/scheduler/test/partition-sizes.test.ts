@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   decodeSize,
@@ -8,8 +8,8 @@ import {
 } from "../src/table/partition-sizes.js";
 
 describe("partition sizes", () => {
-  it("survive one byte each within a tenth", () => {
-    fc.assert(
+  it("survive one byte each within a tenth", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 20_000_000_000 }), (bytes) => {
         const shown = decodeSize(encodeSize(bytes));
         expect(Math.abs(shown - bytes)).toBeLessThanOrEqual(bytes * 0.06 + 1);

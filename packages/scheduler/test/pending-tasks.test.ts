@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { OutputHolders } from "../src/attempts/output-holders.js";
 import { type HashRange, PendingTasks, type Taker } from "../src/attempts/pending-tasks.js";
@@ -18,12 +18,12 @@ function taker(
 }
 
 describe("tasks that wait", () => {
-  it("are each taken once, by their own workers as long as these have any, whatever comes and goes", () => {
+  it("are each taken once, by their own workers as long as these have any, whatever comes and goes", async () => {
     const hashes = fc.array(fc.nat(0xffff), { maxLength: 60 });
     const actions = fc.array(fc.tuple(fc.constantFrom("take", "remove", "requeue"), fc.nat(59), fc.nat(3)), {
       maxLength: 200,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(hashes, actions, (drawn, moves) => {
         const pending = new PendingTasks(Uint32Array.from(drawn));
         const waiting = new Set(drawn.keys());
@@ -57,10 +57,10 @@ describe("tasks that wait", () => {
     );
   });
 
-  it("go largest first: a worker's own before others', or of all where no place is better", () => {
+  it("go largest first: a worker's own before others', or of all where no place is better", async () => {
     const tasks = fc.array(fc.tuple(fc.nat(0xffff), fc.integer({ min: 0, max: 9 })), { maxLength: 60 });
     const draw = fc.tuple(tasks, fc.boolean(), fc.boolean(), fc.array(fc.nat(1), { maxLength: 70 }));
-    fc.assert(
+    await fc.assert(
       fc.property(draw, ([drawn, isPlaceless, isLate, workers]) => {
         // Powers of two lie in tiers of their own.
         const sizes = drawn.map(([, exponent]) => 2 ** exponent);
@@ -126,11 +126,11 @@ describe("tasks that wait", () => {
 });
 
 describe("holders of outputs", () => {
-  it("hold exactly what was last put to them", () => {
+  it("hold exactly what was last put to them", async () => {
     const moves = fc.array(fc.tuple(fc.nat(19), fc.option(fc.constantFrom("a", "b", "c"))), {
       maxLength: 100,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(moves, (drawn) => {
         const holders = new OutputHolders(20);
         const expected = new Map<number, string>();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { PhiAccrual } from "../src/index.js";
 
@@ -16,9 +16,9 @@ function heardAt(intervals: readonly number[], more = {}): { detector: PhiAccrua
 }
 
 describe("phi accrual", () => {
-  it("suspects a node the more, the longer it is silent", () => {
+  it("suspects a node the more, the longer it is silent", async () => {
     const silences = fc.tuple(fc.integer({ min: 0, max: 12_000 }), fc.integer({ min: 0, max: 12_000 }));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 3_000 }), { maxLength: 150 }),
         silences,
@@ -31,8 +31,8 @@ describe("phi accrual", () => {
     );
   });
 
-  it("never suspects below the floor and always does from the ceiling on", () => {
-    fc.assert(
+  it("never suspects below the floor and always does from the ceiling on", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 5_000 }), { maxLength: 120 }), (intervals) => {
         const { detector, lastMs } = heardAt(intervals);
         expect(detector.phi(lastMs + 800)).toBe(0);

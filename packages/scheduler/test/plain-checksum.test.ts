@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { listChecksum, plainChecksum } from "../src/table/plain-checksum.js";
 
 describe("checksum of plain data", () => {
-  it("survives copying and the order of fields, and takes undefined for absent", () => {
-    fc.assert(
+  it("survives copying and the order of fields, and takes undefined for absent", async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         expect(plainChecksum(structuredClone(value))).toBe(plainChecksum(value));
       }),

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../../formats/test/files.js";
 import { DiskSort } from "../src/disk/disk-sort.js";
@@ -15,13 +15,13 @@ const lengths = fc.oneof(
     .map(([size, less]) => size + 4 - less),
 );
 
-test("values of any size come back by name and in their order, wherever the runs end and compression begins", () => {
+test("values of any size come back by name and in their order, wherever the runs end and compression begins", async () => {
   const sizes = fc.constantFrom(0, 1_000, 400_000, 3_000_000, Infinity);
   const entries = fc.array(fc.tuple(fc.constantFrom("", "a", "b", "é"), lengths), {
     maxLength: 60,
     size: "max",
   });
-  fc.assert(
+  await fc.assert(
     fc.property(entries, sizes, sizes, (added, keptBytes, plainBytes) => {
       const sort = new DiskSort<Uint8Array>(
         () => folder,

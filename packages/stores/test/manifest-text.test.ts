@@ -1,5 +1,5 @@
 import { text } from "node:stream/consumers";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { fileOf, temporaryFolder } from "../../formats/test/files.js";
 import { manifestHead } from "../src/disk/manifest-files.js";
@@ -34,7 +34,7 @@ const manifests = fc
 test("a manifest that is written in parts is the JSON of the whole", async () => {
   const large = manifestOf(new Array(2000).fill("a"), "j", new Array(20_000).fill("b"));
   await fc.assert(
-    fc.asyncProperty(manifests, async (manifest) => {
+    fc.property(manifests, async (manifest) => {
       const { files, replaces } = manifest;
       const parts = manifestText(manifest, {
         files: paced(files),
@@ -46,8 +46,8 @@ test("a manifest that is written in parts is the JSON of the whole", async () =>
   );
 });
 
-test("a manifest is parsed alike in chunks of any size, however it is indented", () => {
-  fc.assert(
+test("a manifest is parsed alike in chunks of any size, however it is indented", async () => {
+  await fc.assert(
     fc.property(
       manifests,
       fc.integer({ min: 1, max: 500 }),

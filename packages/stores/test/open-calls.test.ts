@@ -40,7 +40,7 @@ it("a retried request hangs only while its server is silent", async () => {
   onTestFinished(() => server.close().closeAllConnections());
   await once(server, "listening");
   const requests = on(server, "request");
-  const next = async (): Promise<ServerResponse> => (await requests.next()).value[1];
+  const next = async (): Promise<ServerResponse> => (await requests.next()).value![1];
   const url = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
   let sent!: ReturnType<typeof openRequest>;
   const done = retried({ firstMs: 1, maxMs: 1 }, "read", async () => {

@@ -1,5 +1,5 @@
 import type { Split } from "@fanfold/job";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { combinedAsBefore, combinedSplits, partsOfSplit } from "../src/input/combined-splits.js";
 
@@ -16,8 +16,8 @@ const splitOf = (name: string, files = 1, modifiedMs = 0): Split => ({
 const splitsOf = (count: number): Split[] =>
   Array.from({ length: count }, (_, n) => splitOf(String(n), 1 + (n % 3), (n * 37) % 101));
 
-it("keeps every split with its index and in its order, and leaves enough tasks for the slots", () => {
-  fc.assert(
+it("keeps every split with its index and in its order, and leaves enough tasks for the slots", async () => {
+  await fc.assert(
     fc.property(fc.nat(600), fc.integer({ min: 1, max: 16 }), (count, slots) => {
       const splits = splitsOf(count);
       const combined = combinedSplits(splits, slots);
@@ -30,12 +30,12 @@ it("keeps every split with its index and in its order, and leaves enough tasks f
   );
 });
 
-it("leaves the newest file alone, and changes few other combined splits", () => {
+it("leaves the newest file alone, and changes few other combined splits", async () => {
   const splits = splitsOf(400);
   const textsOf = (all: readonly Split[]) =>
     combinedSplits(all, 2).map(({ ranges }) => JSON.stringify(ranges));
   const before = new Set(textsOf(splits));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(399), fc.constantFrom("add", "change", "delete"), (at, kind) => {
       const newest = splitOf(kind === "add" ? `${at}-new` : String(at), 1, 1_000);
       const texts = textsOf(

@@ -191,7 +191,7 @@ export function testDelayedCalls(place: DelayingPlace, chosen = scenarios): void
 
 export async function holdEachCall(place: DelayingPlace, scenario: Scenario): Promise<void> {
   const jobs = await setUp(place, scenario);
-  for (let [call, change] = [1, 1]; ; ) {
+  for (let [call, change] = [1, 1]; ;) {
     vi.setSystemTime(vi.getRealSystemTime());
     const left = await tryOne(place, scenario, jobs, call, change);
     if (left === "nothing") return expect(call).toBeGreaterThan(10);

@@ -26,7 +26,7 @@ const store: InputStore = {
     return Buffer.from(objects[key]!.slice(start, end));
   },
   async *list(prefix) {
-    for (let last = ""; ; ) {
+    for (let last = ""; ;) {
       const keys = Object.keys(objects).filter((key) => key.startsWith(prefix) && key > last);
       const page = keys.sort().slice(0, 2);
       if (page.length === 0) return;

@@ -1,5 +1,5 @@
 /** Generates the columns of tables as people have them. Each cell has its text and what its author meant. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 export interface Cell {
   readonly text: string;

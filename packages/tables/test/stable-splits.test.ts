@@ -1,5 +1,5 @@
 import type { InputRange } from "@fanfold/job";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { stableSplits } from "../src/input/stable-splits.js";
 
@@ -21,11 +21,11 @@ const files = Array.from({ length: 3_000 }, (_, n) => ({
   bytes: 1 + ((n * 7_919) % 100_000),
 }));
 
-it("changes at most two splits when a file is added, resized or deleted", () => {
+it("changes at most two splits when a file is added, resized or deleted", async () => {
   const before = new Set(splitsOf(files).map((split) => JSON.stringify(split)));
   expect(before.size).toBeGreaterThan(50);
   expect(before.size).toBeLessThan(200);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.nat(files.length - 1),
       fc.nat(2),

@@ -2,7 +2,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { sweep } from "../../../test/sweeps.js";
 import { fileOf, rowsIn, temporaryFolder } from "../../formats/test/files.js";
@@ -68,7 +68,7 @@ const tables = (kinds: typeof textKinds, isJson = false) =>
 
 test("holds for delimited text in one or two files", async () => {
   const dialects = fc.constantFrom(",", ";", "\t", "|", "unquoted");
-  const property = fc.asyncProperty(
+  const property = fc.property(
     tables([...textKinds, ...numberKinds, ...localKinds]),
     dialects,
     fc.boolean(),
@@ -100,7 +100,7 @@ test("holds for JSON", async () => {
       (locale) =>
         kind(locale).map((cell) => ({ ...cell, isBare: true })),
   );
-  const property = fc.asyncProperty(tables([...textKinds, ...bare], true), async (table) => {
+  const property = fc.property(tables([...textKinds, ...bare], true), async (table) => {
     const member = (cell: Cell, index: number): string[] =>
       cell.text === ""
         ? []

@@ -28,7 +28,7 @@ export function bigrams(name) {
 
 export function jaccard(a, b) {
   let common = 0;
-  for (let i = 0, j = 0; i < a.length && j < b.length; ) {
+  for (let i = 0, j = 0; i < a.length && j < b.length;) {
     if (a[i] === b[j]) common++;
     if (a[i] < b[j]) i++;
     else j++;

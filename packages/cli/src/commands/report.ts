@@ -66,7 +66,7 @@ async function answersOf(
 /** Fetches all pages of the job's attempts, in order. */
 async function attemptsOf(options: ClusterOptions, base: string): Promise<readonly AttemptsView[]> {
   const pages: AttemptsView[] = [];
-  for (let since = 0, hasMore = true; hasMore; ) {
+  for (let since = 0, hasMore = true; hasMore;) {
     const page = await httpGet<AttemptsView>(options, `${base}/attempts?since=${since}`);
     pages.push(page);
     ({ version: since, hasMore } = page);

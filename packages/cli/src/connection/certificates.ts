@@ -146,7 +146,7 @@ function serialNumber(): string {
 async function loadX509(): Promise<typeof import("@peculiar/x509")> {
   // The library needs this polyfill while it loads.
   await import("reflect-metadata");
-  const { default: x509 } = await import("@peculiar/x509");
+  const x509 = await import("@peculiar/x509");
   x509.cryptoProvider.set(webcrypto as never);
   return x509;
 }

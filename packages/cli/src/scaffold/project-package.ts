@@ -6,9 +6,9 @@ import { dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { shellWord } from "@fanfold/stores";
 import { type ProjectTemplate, runArguments } from "./project-templates.js";
 
-/** The packages needed to run TypeScript programs and tests under Node 20, and to check their types. */
+/** The packages needed to run TypeScript programs and tests, and to check their types. */
 const developmentTools: Readonly<Record<string, string>> = {
-  "@types/node": "^20.19.0",
+  "@types/node": "^26.0.0",
   tsx: "^4.20.0",
   typescript: ">=5.5",
 };

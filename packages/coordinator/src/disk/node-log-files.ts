@@ -58,7 +58,7 @@ class NodeLogFile implements LogFile {
   }
 
   async write(position: number, bytes: Uint8Array): Promise<void> {
-    for (let written = 0; written < bytes.length; ) {
+    for (let written = 0; written < bytes.length;) {
       const left = bytes.length - written;
       written += (await this.#handle.write(bytes, written, left, position + written)).bytesWritten;
     }

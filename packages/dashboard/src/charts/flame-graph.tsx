@@ -45,13 +45,17 @@ export function FlameGraph({ root }: { readonly root: CallNode }): JSX.Element {
   return (
     <div class="flame">
       <div class="flame-scroll">
-        <div class="flame-bars" style={{ height: rows * rowHeight }}>
+        <div class="flame-bars" style={{ height: `${rows * rowHeight}px` }}>
           {bars.map(({ node, path: own, left, width }) => (
             <button
               key={`${own.length} ${left}`}
               type="button"
               class={`origin-${node.frame.origin}`}
-              style={{ top: (own.length - 1) * rowHeight, left: `${100 * left}%`, width: `${100 * width}%` }}
+              style={{
+                top: `${(own.length - 1) * rowHeight}px`,
+                left: `${100 * left}%`,
+                width: `${100 * width}%`,
+              }}
               title={describe(node)}
               onClick={() => {
                 zoomed.value = own;

@@ -1,7 +1,7 @@
 /** Draws the plan of a job from left to right: a box per step and broadcast join, an arrow per shuffle or side value, a frame per loop. */
 import type { JobSummary, StageSummary } from "@fanfold/scheduler";
 import { useSignal } from "@preact/signals";
-import type { JSX } from "preact";
+import type { CSSProperties, JSX } from "preact";
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import { countText, shortCount } from "../figures.js";
 import { type FoldedPlan, hasBegun, loopProgress, type Step, stageInRound } from "../parts/plan-steps.js";
@@ -38,8 +38,8 @@ export function PlanGraph({ job, folded, skews }: PlanGraphProps): JSX.Element {
   return (
     <div class="plan">
       <div class="plan-scroll" ref={frame}>
-        <div style={{ width: width * scale, height: height * scale }} class="plan-size">
-          <div class="plan-canvas" style={{ width, height, transform: `scale(${scale})` }}>
+        <div style={sized({ width: width * scale, height: height * scale })} class="plan-size">
+          <div class="plan-canvas" style={{ ...sized({ width, height }), transform: `scale(${scale})` }}>
             {[...frames].map(([loop, place]) => (
               <section key={loop.name} class="loop" style={placed(place)} aria-label={`Loop ${loop.name}`}>
                 <p>
@@ -83,8 +83,12 @@ function showActive(frame: HTMLElement | null): void {
   frame.scrollLeft += left - own.left - Math.max(16, (own.width - (right - left)) / 2);
 }
 
-function placed({ x, y, width, height }: Point & Size): JSX.CSSProperties {
-  return { left: x, top: y, width, height };
+function sized({ width, height }: Size): CSSProperties {
+  return { width: `${width}px`, height: `${height}px` };
+}
+
+function placed(box: Point & Size): CSSProperties {
+  return { left: `${box.x}px`, top: `${box.y}px`, ...sized(box) };
 }
 
 function Arrows(props: {
@@ -172,7 +176,7 @@ function StepBox(props: {
         <span
           key={name}
           class="join-box"
-          style={{ height: joinBox.height - joinGap }}
+          style={{ height: `${joinBox.height - joinGap}px` }}
           title={`${name}: a broadcast join in the tasks of ${step.fullName}`}
         >
           <b>{name}</b> <span>broadcast</span>

@@ -181,7 +181,7 @@ async function fetchAttempts(jobId: string): Promise<void> {
   }
   isFetching = true;
   try {
-    for (let hasMore = true; hasMore && watched === jobId; ) {
+    for (let hasMore = true; hasMore && watched === jobId;) {
       const path = `/v1/jobs/${jobId}/attempts?since=${attempts.version}`;
       const view = await fetchData<AttemptsView>(path);
       if (watched !== jobId) break;

@@ -150,7 +150,7 @@ export class StreamWriter {
 
 function writePlaces(stream: PlacesStream, partition: number, writer: SegmentWriter): boolean {
   const untilBytes = writer.bytes + stepBytes;
-  for (let left = stepRecords; left > 0 && writer.bytes < untilBytes; ) {
+  for (let left = stepRecords; left > 0 && writer.bytes < untilBytes;) {
     const count = stream.nextBatch();
     if (count === 0) return true;
     writer.appendPlaces(partition, stream.placesAt, count);

@@ -43,7 +43,7 @@ export class GroupBounds {
     if (more > this.#bytesLeft) return true;
     this.#bytesLeft -= more;
     let low = 0;
-    for (let high = last; low < high; ) {
+    for (let high = last; low < high;) {
       const middle = (low + high) >> 1;
       if (this.#compareWith(start + 1 + middle * width) < 0) high = middle;
       else low = middle + 1;

@@ -66,7 +66,7 @@ export class HashedFiles {
 function* chunksIn(path: string): Generator<Buffer> {
   const file = openSync(path, "r");
   try {
-    for (const head = Buffer.alloc(lengthBytes); readSync(file, head) > 0; ) {
+    for (const head = Buffer.alloc(lengthBytes); readSync(file, head) > 0;) {
       const bytes = Buffer.allocUnsafe(head.readUInt32LE());
       yield bytes.subarray(0, readSync(file, bytes));
     }

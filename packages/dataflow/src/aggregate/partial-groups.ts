@@ -251,7 +251,7 @@ export class PartialGroups {
     const [keys, encoder, divided] = [this.keys, this.#encoder, this.#divided];
     const empty = keys.size;
     if (divided.length > 0) this.#states.growTo(empty + 1);
-    for (let group = 0, others = 0; group < empty; ) {
+    for (let group = 0, others = 0; group < empty;) {
       this.#states.write(group, encoder, others);
       // Pass 0 as the partition: the buffer chooses the partitions later, from the bytes of the keys.
       this.#collector.append(0, keys.entryBytes, keys.startOf(group), keys.endOf(group), encoder);

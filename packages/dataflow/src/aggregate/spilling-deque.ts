@@ -83,7 +83,7 @@ export class SpillingDeque<T> {
         const dir = mkdtempSync(join(onDisk(this.#workDir), "window-"));
         this.#file = { dir, descriptor: openSync(join(dir, "rows"), "w+") };
       }
-      for (let done = 0; done < length; )
+      for (let done = 0; done < length;)
         done += writeSync(this.#file.descriptor, encoder.bytes, done, length - done, start + done);
     } catch (thrown) {
       throw writeError(thrown, this.#workDir);

@@ -89,7 +89,7 @@ export class SpillingSet {
 
   #addChunk(bytes: Buffer): void {
     seekValue(0, bytes.length);
-    for (let start = 0; start < bytes.length; ) {
+    for (let start = 0; start < bytes.length;) {
       const end = skipValue(bytes);
       this.addEncoded(bytes, start, end);
       start = end;

@@ -43,7 +43,7 @@ export class KeyedResults {
   /** Returns the first result that was added for a key. */
   find(key: string): (Entry & Pick<Origin, "isOwnCode">) | undefined {
     let found: { readonly head: Buffer; readonly at: number } | undefined;
-    for (let at = this.#newest[prefixOf(key) % buckets]! - 1; at >= 0; ) {
+    for (let at = this.#newest[prefixOf(key) % buckets]! - 1; at >= 0;) {
       const head = this.#file.read(at, headBytes);
       if (head.toString("hex", keyAt) === key) found = { head, at };
       at = head.readDoubleLE() - 1;

@@ -106,7 +106,7 @@ export function usedListOf(bytes: Buffer): UsedList {
     endedMs: bytes.readDoubleBE(end + 8),
     has(key, sides) {
       const wanted = BigInt(`0x${key.slice(0, 2 * stemBytes)}`);
-      for (let [low, high] = [0, end / stemBytes]; low < high; ) {
+      for (let [low, high] = [0, end / stemBytes]; low < high;) {
         const middle = (low + high) >>> 1;
         const found = bytes.readBigUInt64BE(middle * stemBytes);
         if (found === wanted) return sides === ownSides;

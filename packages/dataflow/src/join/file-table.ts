@@ -94,7 +94,7 @@ export class FileTable implements JoinTable {
 
   #write(bytes: Buffer, position: number): void {
     try {
-      for (let at = 0; at < bytes.length; )
+      for (let at = 0; at < bytes.length;)
         at += writeSync(this.#file, bytes, at, bytes.length - at, position + at);
     } catch (thrown) {
       throw writeError(thrown, this.#path);

@@ -96,7 +96,7 @@ export class RepeatedValues {
           position += read;
         }
       };
-      for (let given = 0; given < this.#fileBytes; ) {
+      for (let given = 0; given < this.#fileBytes;) {
         need(lengthBytes);
         const length = window.readUInt32LE(at);
         need(lengthBytes + length);

@@ -131,7 +131,7 @@ export class FileOutput {
   #write(source: Buffer, start: number, end: number): void {
     if (this.#file === undefined) throw writeError(new Error("the file is closed"), this.path);
     try {
-      for (let from = start; from < end; ) from += writeSync(this.#file, source, from, end - from);
+      for (let from = start; from < end;) from += writeSync(this.#file, source, from, end - from);
     } catch (thrown) {
       throw writeError(thrown, this.path);
     }

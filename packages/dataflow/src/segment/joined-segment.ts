@@ -57,7 +57,7 @@ function appendFile(output: FileOutput, path: string, bytes: number): void {
   const chunk = Buffer.allocUnsafe(Math.min(bytes, chunkBytes));
   const file = openSync(path, "r");
   try {
-    for (let done = 0; done < bytes; ) {
+    for (let done = 0; done < bytes;) {
       const read = readSync(file, chunk, 0, Math.min(chunk.length, bytes - done), done);
       if (read === 0) throw new Error("the file ended early");
       output.append(chunk, 0, read);

@@ -76,7 +76,7 @@ export function decodeOutline(encoded: Buffer, path: string, mapTask: number): r
   if (end < 0 || encoded.readUInt32LE(end) !== checksumOf(encoded, 0, end))
     throw corruptSegment(path, 0, "an outline does not match its checksum", mapTask);
   const blocks: OutlinedBlock[] = [];
-  for (let at = 0; at < end; ) {
+  for (let at = 0; at < end;) {
     const middle = at + headBytes + encoded.readUInt32LE(at + 4);
     const next = middle + encoded.readUInt32LE(at + 8);
     const [firstKey, lastKey] = [encoded.subarray(at + headBytes, middle), encoded.subarray(middle, next)];

@@ -128,7 +128,7 @@ function rangeOf(footer: Buffer, partitions: number, index: number): PartitionRa
 
 function readRange(file: number, offset: number, length: number): Buffer {
   const bytes = Buffer.alloc(length);
-  for (let read = 0; read < length; ) {
+  for (let read = 0; read < length;) {
     const count = readSync(file, bytes, read, length - read, offset + read);
     if (count === 0) throw new Error("the file ended early");
     read += count;

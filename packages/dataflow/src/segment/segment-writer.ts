@@ -118,7 +118,7 @@ export class SegmentWriter {
   appendPlaces(partition: number, placesAt: number, count: number): void {
     if (partition !== this.#partition) this.#turnTo(partition);
     const gatherer = this.#gatherer!;
-    for (let done = 0; done < count; ) {
+    for (let done = 0; done < count;) {
       if (gatherer.isFull) this.#flushGathered(gatherer, false);
       done += gatherer.append(placesAt + done * placeWords * 4, count - done);
     }

@@ -316,7 +316,7 @@ export class SharedRows {
    * enough unless an object has several containers.
    */
   #markHolders(): void {
-    for (let isDone = !this.#saved.some(({ isModified }) => isModified); !isDone; ) {
+    for (let isDone = !this.#saved.some(({ isModified }) => isModified); !isDone;) {
       isDone = true;
       for (const saved of this.#saved.toReversed()) {
         const { isModified, isPartial, parts } = saved;

@@ -16,7 +16,7 @@ export function numberOrder(columns: readonly Float64Array[]): Int32Array {
       const words = new Int32Array(column.buffer, column.byteOffset, 2 * count);
       const differing = differingBits(words, half);
       if (differing !== 0) gather(words, half, order, keys);
-      for (let rest = differing; rest !== 0; ) {
+      for (let rest = differing; rest !== 0;) {
         const shift = 31 - Math.clz32(rest & -rest);
         moveByDigit(shift, [keys, order], [otherKeys, otherOrder]);
         [keys, otherKeys, order, otherOrder] = [otherKeys, keys, otherOrder, order];

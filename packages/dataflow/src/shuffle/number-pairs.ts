@@ -173,7 +173,7 @@ export class NumberPairs {
    */
   #addSums(source: TextNumberer, zeros: readonly number[]): void {
     const { texts } = source;
-    for (let from = 0; from < texts.length; ) {
+    for (let from = 0; from < texts.length;) {
       const to = Math.min(from + sumsAtOnce, texts.length);
       from += this.#addEntries(source, from, to);
       if (from === to) continue;

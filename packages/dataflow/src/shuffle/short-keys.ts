@@ -119,7 +119,7 @@ export class ShortKeys {
     this.#moveToKernel();
     const kernel = this.#kernel;
     let key = this.#keysAt;
-    for (let done = 0; done < count; ) {
+    for (let done = 0; done < count;) {
       const from = done;
       table.withKernel(kernel, () => {
         const [lengths, numbers] = [this.#lengthsAt + from, this.#numbersAt + from * 8];

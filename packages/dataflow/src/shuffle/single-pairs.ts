@@ -101,7 +101,7 @@ export class SinglePairs {
    */
   appendFixed(block: FixedBlock): void {
     const head = this.values.headOfBytes(block.size - block.keyBytes);
-    for (let done = 0; done < block.count; ) {
+    for (let done = 0; done < block.count;) {
       const taken = this.buffer.appendFixed(block, done, head);
       if (taken === 0) this.spill();
       done += taken;

@@ -43,7 +43,7 @@ export class GatheredOutput {
    */
   passBatch(passOne: () => void): number {
     const count = this.#stream.nextBatch();
-    for (let done = 0; done < count; ) {
+    for (let done = 0; done < count;) {
       const taken = this.#gather(done, count - done);
       done += taken;
       if (done === count) break;

@@ -141,7 +141,7 @@ export abstract class PartitionFeed implements Feed {
    */
   protected async deliver(waiting: PendingRows): Promise<boolean> {
     const { pace } = this.attempt;
-    for (let isEmpty = false; !isEmpty; ) {
+    for (let isEmpty = false; !isEmpty;) {
       isEmpty = this.inGroup(() => waiting.deliver(this.#rowsAtOnce));
       this.#rowsAtOnce = pace.rowsAfter(this.#rowsAtOnce);
       await pace.restWhenDue();

@@ -105,7 +105,7 @@ export class ShuffleFeed extends PartitionFeed {
   async #writeAggregation(aggregation: HashAggregation): Promise<void> {
     const { outputs, pace } = this.attempt;
     const format = outputs.kernelLines;
-    for (let index = 0; index < aggregation.count; ) {
+    for (let index = 0; index < aggregation.count;) {
       if (format !== undefined) {
         const { bytes, start, end, next, needsFallback } = aggregation.linesFrom(index, format);
         if (next > index) outputs.writeLines(bytes, start, end, next - index);

@@ -178,7 +178,7 @@ export class SplitFeed implements Feed {
   /** Maps a block with a kernel, and falls back to JavaScript for lines that the kernel cannot handle. */
   async #mapBlock(block: RecordBlock, batch: RecordBatch): Promise<void> {
     let bytesLeft = batch.inputBytes;
-    for (let at = block.start; at < block.end; ) {
+    for (let at = block.start; at < block.end;) {
       const { end, records, pairs = records } = this.#blockMapper!.mapBlock(block, at);
       if (records > 0) notePath("kernel-map");
       this.#kernelRecords += pairs;

@@ -183,7 +183,7 @@ export class TaskFlow implements Flow {
   }
 
   async #work(): Promise<void> {
-    for (let restedMs = performance.now(); ; ) {
+    for (let restedMs = performance.now(); ;) {
       this.settings.signal.throwIfAborted();
       const hasMoved = this.#turn();
       this.#tendFeed();

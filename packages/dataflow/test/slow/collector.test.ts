@@ -24,7 +24,7 @@ import {
   returnKernel,
   takeKernel,
 } from "@fanfold/records";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { anyKey, compareKeys } from "../../../records/test/key-oracle.js";
 import { readSegmentIndex } from "../../src/index.js";
@@ -190,7 +190,7 @@ describe("what is emitted", () => {
     const pair = fc.tuple(anyKey, fc.oneof(fc.integer(), fc.string({ maxLength: 60 })));
     const lists = fc.array(fc.array(pair, { maxLength: 60 }), { minLength: 1, maxLength: 4 });
     await fc.assert(
-      fc.asyncProperty(lists, anySetting, async (pairs, setting) => {
+      fc.property(lists, anySetting, async (pairs, setting) => {
         const { partitions, filesLeft } = await collect(pairs, setting);
         expect(partitions).toEqual(oracle(pairs, setting.partitions));
         expect(filesLeft).toEqual(["segment"]);
@@ -214,7 +214,7 @@ describe("what is emitted", () => {
       recordsMax: fc.constantFrom(undefined, 1, 7),
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(pairs, { maxLength: 3 }), anySetting, more, async (lists, setting, extra) => {
+      fc.property(fc.array(pairs, { maxLength: 3 }), anySetting, more, async (lists, setting, extra) => {
         const { recordsMax } = extra;
         const boundaries = extra.boundaries?.map((key) => encodeKey(key)).sort(Buffer.compare);
         const partitions = boundaries === undefined ? setting.partitions : boundaries.length + 1;
@@ -251,7 +251,7 @@ describe("what is emitted", () => {
       [(_: Key, values: Iterable<number>) => [...values].reduce(add, 0), add],
     );
     await fc.assert(
-      fc.asyncProperty(lists, anySetting, combiners, async (pairs, setting, [combine, fold]) => {
+      fc.property(lists, anySetting, combiners, async (pairs, setting, [combine, fold]) => {
         const { partitions } = await collect(pairs, { ...setting, combine });
         const expected = oracle(pairs, setting.partitions).map((list) => folded(list, fold));
         expect(partitions.map((list) => folded(list, fold))).toEqual(expected);
@@ -309,7 +309,7 @@ describe("what is emitted", () => {
     });
     await fc
       .assert(
-        fc.asyncProperty(pairs, how, async (emitted, { combine, partitions, way }) => {
+        fc.property(pairs, how, async (emitted, { combine, partitions, way }) => {
           const bounds = emitted.slice(0, partitions - 1).map(([bound]) => encodeKey(bound));
           const setting: Setting = {
             combine,

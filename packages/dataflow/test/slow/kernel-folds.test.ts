@@ -53,9 +53,9 @@ function drain(table: NumericTable, found: FoldOracle): void {
 }
 
 describe("pairs gathered for a kernel", () => {
-  test("are folded as a map folds them, in batches of any size and into a table that keeps filling up", () => {
+  test("are folded as a map folds them, in batches of any size and into a table that keeps filling up", async () => {
     const keys = fc.array(fc.tuple(anyKeyBytes, exactNumber), { minLength: 1, maxLength: 300 });
-    fc.assert(
+    await fc.assert(
       fc.property(keys, anyCount, anyFold, tableBytes, (pairs, most, fold, bytesMax) => {
         kernel.reset();
         const table = tableOf(fold, bytesMax);
@@ -79,7 +79,7 @@ describe("pairs gathered for a kernel", () => {
     );
   });
 
-  test("may be any short strings, which get the bytes that the key encoder gives them", () => {
+  test("may be any short strings, which get the bytes that the key encoder gives them", async () => {
     const unit = fc.constantFrom(
       "a",
       "\0",
@@ -101,7 +101,7 @@ describe("pairs gathered for a kernel", () => {
       fc.constantFrom("", "__proto__", "\uffff".repeat(84)),
       fc.tuple(fc.nat()),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(key, { maxLength: 600, size: "max" }), tableBytes, (keys, bytesMax) => {
         kernel.reset();
         const table = tableOf("sum", bytesMax);
@@ -141,9 +141,9 @@ test("long keys of the same hash are told apart, by what they are made of and by
   expect(found.folded.size).toBe(4);
 });
 
-test("entries of another table are added to those of the same keys, but for zeros", () => {
+test("entries of another table are added to those of the same keys, but for zeros", async () => {
   const pairs = fc.array(fc.tuple(anyKeyBytes, exactNumber), { maxLength: 300 });
-  fc.assert(
+  await fc.assert(
     fc.property(pairs, pairs, tableBytes, (own, others, bytesMax) => {
       kernel.reset();
       const encoder = new KeyEncoder();
@@ -259,7 +259,7 @@ describe("a partition folded in a kernel", () => {
   ] as const)("is that of a map, in the order of its keys: %s", async (fold, aggregator) => {
     const lists = fc.array(fc.array(fc.tuple(wholeKey, exactNumber), { maxLength: 150 }), { maxLength: 3 });
     await fc.assert(
-      fc.asyncProperty(lists, async (pairs) => {
+      fc.property(lists, async (pairs) => {
         const expected = new FoldOracle(fold);
         for (const [key, value] of pairs.flat()) expected.add(key, value);
         const found = (await foldedOf(pairs, aggregator, 2 ** 20))!;

@@ -61,8 +61,8 @@ describe("blocks of fixed records in a kernel's buffer", () => {
     someBytes.map((bytes) => Buffer.from([bytesTag, ...bytes])),
   );
 
-  test("come out by partition and key, in their order, as soon as it is full", () => {
-    fc.assert(
+  test("come out by partition and key, in their order, as soon as it is full", async () => {
+    await fc.assert(
       fc.property(data, shape, fc.array(boundary, { minLength: 4, maxLength: 4 }), (drawn, how, bounds) => {
         kernel.reset();
         const { size, partitions, bytesMax, blockRecords } = how;
@@ -98,7 +98,7 @@ describe("blocks of fixed records in a kernel's buffer", () => {
         for (let at = 0; at < input.length; at += blockRecords * size) {
           const bytes = input.subarray(at, at + blockRecords * size);
           const block = { bytes, size, keyBytes, count: bytes.length / size };
-          for (let done = 0; done < block.count; ) {
+          for (let done = 0; done < block.count;) {
             const taken = buffer.appendFixed(block, done, head);
             if (taken === 0) expectSorted();
             done += taken;
@@ -156,7 +156,7 @@ describe("records written and merged by a kernel", () => {
   test("are those that were given, by key and then by source, in the same blocks as without one", async () => {
     const memoryBytes = fc.constantFrom(1, 2 ** 24);
     await fc.assert(
-      fc.asyncProperty(fc.array(records, { maxLength: 5 }), memoryBytes, async (lists, memory) => {
+      fc.property(fc.array(records, { maxLength: 5 }), memoryBytes, async (lists, memory) => {
         kernel.reset();
         const slices = lists.map((held, order) => {
           const [, digest] = write(held, order, false);
@@ -210,13 +210,13 @@ describe("records written and merged by a kernel", () => {
   });
 });
 
-test("keys of one length are sorted stably, wherever they differ, also if only a late one does", () => {
+test("keys of one length are sorted stably, wherever they differ, also if only a late one does", async () => {
   const draws = fc.record({
     length: fc.integer({ min: 1, max: 20 }),
     places: fc.array(fc.nat(), { minLength: 1, maxLength: 3 }),
     latePlace: fc.option(fc.nat()),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(draws, ({ length, places, latePlace }) => {
       kernel.reset();
       const chooser = new PartitionChooser({}, 1, undefined);

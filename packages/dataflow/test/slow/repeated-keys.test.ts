@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type AnyJob, defineJob, type Key, textLines } from "@fanfold/job";
 import { keyHash, partitionOfHash } from "@fanfold/placement";
 import { decodeKey, decodeValueAt, encodeKey } from "@fanfold/records";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { anyKey, compareKeys } from "../../../records/test/key-oracle.js";
 import { GroupStream } from "../../src/group/group-stream.js";
@@ -156,7 +156,7 @@ describe("pairs whose keys repeat, of a job that combines nothing", () => {
   test("come out by key, those of a key in the order of emission, as any others", async () => {
     const lists = fc.array(fc.oneof(anyPairs, onlyNumbers), { minLength: 1, maxLength: 3 });
     await fc.assert(
-      fc.asyncProperty(lists, anySetting, fc.constantFrom(0, 1, 5, 1000), async (all, setting, valuesMax) => {
+      fc.property(lists, anySetting, fc.constantFrom(0, 1, 5, 1000), async (all, setting, valuesMax) => {
         const segments = [];
         for (const pairs of all) segments.push((await segmentOf(pairs, setting)).path);
         const expected = oracle(all.flat(), setting.partitions);

@@ -203,7 +203,7 @@ export class CoordinatorClient {
     const { clock } = options.surroundings ?? systemSurroundings;
     const beganMs = clock.elapsedMs();
     const book = bookOf(options);
-    for (let slackMs = 0; ; ) {
+    for (let slackMs = 0; ;) {
       const survey = await surveyCoordinators(options, handlers, book, { slackMs, awaitsLeader: true });
       if (survey.leader !== undefined) return survey.leader;
       // If the leader is overloaded, its followers answer first and report how much longer to wait for it.

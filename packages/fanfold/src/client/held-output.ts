@@ -44,7 +44,7 @@ export class HeldOutput {
     const [jobId, name] = [this.#jobId, held.slice(heldPrefix.length)];
     const hash = createHash("sha256");
     let workerId: string | undefined;
-    for (let [offset, tries] = [0, 0]; offset < bytes; ) {
+    for (let [offset, tries] = [0, 0]; offset < bytes;) {
       const { found } = await this.#asker.ask({ type: "readHeld", jobId, sha256, offset }, workerId);
       workerId = found?.workerId;
       if (found !== undefined && found.bytes.length > 0) {

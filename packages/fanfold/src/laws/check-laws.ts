@@ -146,7 +146,7 @@ async function shrink(
   let smallest: Smallest = { records, difference };
   let runs = 0;
   for (let size = Math.ceil(records.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let at = 0; at < smallest.records.length && runs < shrinkRunsMax; ) {
+    for (let at = 0; at < smallest.records.length && runs < shrinkRunsMax;) {
       const fewer = [...smallest.records.slice(0, at), ...smallest.records.slice(at + size)];
       runs += 1;
       const still = fewer.length === 0 ? undefined : await isBroken(fewer);

@@ -18,7 +18,7 @@ import {
   parquet,
   sum,
 } from "fanfold";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 
 const home = mkdtempSync(join(tmpdir(), "fanfold-guess-"));
@@ -110,7 +110,7 @@ describe("a cell after the sample is read as within it, or named with a call tha
       at: fc.integer({ min: 11_000, max: 11_999 }),
       splits: fc.integer({ min: 2, max: 9 }),
     };
-    const property = fc.asyncProperty(fc.record(layout), async ({ pair, end, isLast, at, splits }) => {
+    const property = fc.property(fc.record(layout), async ({ pair, end, isLast, at, splits }) => {
       const line = (...cells: string[]) => `${(isLast ? cells.reverse() : cells).join()}${end}`;
       const usual = line(pair[0], "1", "a long name ".repeat(8));
       const [early, late] = [5, at].map((place) =>

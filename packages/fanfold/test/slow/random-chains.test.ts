@@ -14,7 +14,7 @@ function cutLines(rows: readonly unknown[], random: (below: number) => number): 
   const bytes = Buffer.from(rows.map((row) => `${JSON.stringify(row)}\n`).join(""));
   return {
     async *[Symbol.asyncIterator]() {
-      for (let at = 0; at < bytes.length; ) {
+      for (let at = 0; at < bytes.length;) {
         const chunk = bytes.subarray(at, at + random(40));
         at += chunk.length;
         yield await setImmediate(chunk);

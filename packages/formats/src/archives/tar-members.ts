@@ -4,7 +4,7 @@
  */
 import type { ArchiveSpec, Warn } from "@fanfold/job";
 import { type ByteReader, inputName } from "@fanfold/stores";
-import type { Header } from "tar/header";
+import type { Header } from "tar/core/raw";
 import { unsupported } from "../file-errors.js";
 import type { OpenInput } from "../open-input.js";
 import { ArchiveLimits, damaged, fill, type Member } from "./archive-member.js";
@@ -29,7 +29,7 @@ export async function* tarMembers(
   spec: ArchiveSpec,
   warn?: Warn,
 ): AsyncGenerator<TarMember | undefined, void, undefined> {
-  const { Header } = await import("tar/header");
+  const { Header } = await import("tar/core/raw");
   const { path, end, fileBytes } = input.file.range;
   const tape = new Tape(input, new ArchiveLimits(input.file.range, spec));
   const block = Buffer.allocUnsafe(tarBlockBytes);

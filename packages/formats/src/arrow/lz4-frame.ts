@@ -123,12 +123,12 @@ function decodeInJavaScript(frame: Frame, length: number): Uint8Array {
 /** Decompresses one block into `target` at `start`, and returns the position after the output. */
 function decompressBlock(block: Uint8Array, target: Uint8Array, start: number): number {
   let to = start;
-  for (let at = 0; at < block.length; ) {
+  for (let at = 0; at < block.length;) {
     const token = block[at++]!;
     let literals = token >> 4;
     for (let more = literals === tokenLengthMax; more; more = block[at++] === 255) literals += block[at] ?? 0;
     if (at + literals > block.length || to + literals > target.length) throw damaged();
-    for (const end = at + literals; at < end; ) target[to++] = block[at++]!;
+    for (const end = at + literals; at < end;) target[to++] = block[at++]!;
     if (at === block.length) break;
     const distance = block[at++]! | (block[at++]! << 8);
     let match = token & tokenLengthMax;
@@ -183,7 +183,7 @@ function compressBlock(block: Buffer): Uint8Array {
     writeLength(end - anchor);
     while (anchor < end) target[to++] = block[anchor++]!;
   };
-  for (let at = 0; at + lastMatchBytes <= block.length; ) {
+  for (let at = 0; at + lastMatchBytes <= block.length;) {
     const word = block.readInt32LE(at);
     const hash = Math.imul(word, 0x9e3779b1) >>> (32 - hashBits);
     const distance = at - seen[hash]!;

@@ -138,7 +138,7 @@ class NumberMarks {
 
 function outsideStrings(text: string, edit: (part: string) => string): string {
   let edited = "";
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const start = text.indexOf('"', at);
     const end = start < 0 ? -1 : endOfString(text, start);
     if (end < 0) return edited + edit(text.slice(at));

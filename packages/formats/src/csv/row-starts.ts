@@ -63,7 +63,7 @@ export class RowStarts {
 
   /** Scans bytes without quotes, in which every line end also ends a row. */
   #passLines(bytes: Buffer): boolean {
-    for (let at = 0; !this.isDone; ) {
+    for (let at = 0; !this.isDone;) {
       const from = Math.max(at, this.#wanted[this.#next]! - this.#position - 1);
       const end = from >= bytes.length ? -1 : bytes.indexOf(lineFeed, from);
       if (end < 0) break;

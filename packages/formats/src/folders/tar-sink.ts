@@ -9,12 +9,10 @@ const zeros: Buffer = Buffer.alloc(2 * blockBytes);
 /** GNU tar warns of a time of zero. */
 const mtime: Date = new Date(Date.UTC(2000, 0, 1));
 
-let library:
-  | (Pick<typeof import("tar/header"), "Header"> & Pick<typeof import("tar/pax"), "Pax">)
-  | undefined;
+let library: typeof import("tar/core/raw") | undefined;
 
 export async function loadTarWriter(): Promise<void> {
-  library ??= { ...(await import("tar/header")), ...(await import("tar/pax")) };
+  library ??= await import("tar/core/raw");
 }
 
 export class TarSink implements RecordSink {
@@ -45,7 +43,7 @@ export class TarSink implements RecordSink {
       const block = Buffer.alloc(blockBytes);
       // The library divides a longer path, and may put "./" before it.
       const needsPax = header.encode(block) || Buffer.byteLength(path) >= nameBytes;
-      if (needsPax) this.#append(new Pax({ path, size: content.length, mtime }).encode());
+      if (needsPax) this.#append(Buffer.from(new Pax({ path, size: content.length, mtime }).encode()));
       this.#append(block);
       this.#append(content);
       this.#append(zeros.subarray(0, (blockBytes - (content.length % blockBytes)) % blockBytes));

@@ -22,7 +22,7 @@ export function absentJsonFields(
   const names = new Set<string>();
   const parts = new AbsentParts(fields);
   let records = 0;
-  for (let start = 0; records < recordsMax && start < length && (absent.length > 0 || parts.isOpen); ) {
+  for (let start = 0; records < recordsMax && start < length && (absent.length > 0 || parts.isOpen);) {
     const found = bytes.indexOf("\n", start);
     const end = found < 0 ? length : Math.min(found, length);
     const record = objectIn(bytes.toString("utf8", start, end));

@@ -33,7 +33,7 @@ export async function isDocument(input: TextInput, range: InputRange): Promise<b
 
 async function beginsAsDocument(input: TextInput): Promise<boolean> {
   const { encoding } = input.form;
-  for (let [count, seen] = [firstBytes, 0]; ; ) {
+  for (let [count, seen] = [firstBytes, 0]; ;) {
     const { bytes: head, isWhole } = await firstBytesOf(input, count, seen);
     seen = head.length;
     const text = encoding === undefined || encoding.name === "auto" ? head.toString() : encoding.textOf(head);

@@ -44,7 +44,7 @@ function pickedRecords(
   const scanner = numberer.scannerOf(paths);
   const shift = numberer.load(block.bytes, block.start, block.end, lineFeed) - block.start;
   const [records, starts]: [unknown[], (number | (() => number))[]] = [[], []];
-  for (let at = block.start; at < block.end; ) {
+  for (let at = block.start; at < block.end;) {
     const scan = scanner.scan(at + shift, block.end + shift, parse);
     const count = scan.records.length;
     const bounds = [...scan.starts, scan.end].map((address) => address - shift);

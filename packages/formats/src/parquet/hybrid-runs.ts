@@ -12,7 +12,7 @@ export function readRuns(bytes: Uint8Array, width: number, into: Int32Array): nu
   if (width > 31) throw new Error("a page has an invalid width");
   const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   let greatest = 0;
-  for (let at = 0, done = 0; done < into.length; ) {
+  for (let at = 0, done = 0; done < into.length;) {
     let head = 0;
     for (let bits = 0, byte = 0x80; byte >= 0x80; bits += 7) {
       byte = bytes[at++] ?? cut();
@@ -91,7 +91,7 @@ export function runsOf(values: Int32Array | Uint16Array, width: number): Uint8Ar
   const bytes = Buffer.allocUnsafe(Math.ceil(length / 8) * width + 12 * Math.ceil(length / repeatsMin) + 8);
   let [at, packedFrom] = [0, 0];
   // A bit-packed run has a multiple of eight values, so a repeated run can begin only at such a boundary.
-  for (let from = 0; from < length; ) {
+  for (let from = 0; from < length;) {
     const value = values[from]!;
     let to = from + 1;
     while (to < length && values[to] === value) to++;

@@ -165,7 +165,7 @@ async function* batchesOf(
 }> {
   try {
     const columns = groupColumnsOf(file, group, wanted, readBytes);
-    for (let from = group.rowStart; from < group.rowEnd; ) {
+    for (let from = group.rowStart; from < group.rowEnd;) {
       let to = Math.min(group.rowEnd, from + flatBatchRows);
       for (const column of columns) {
         while (column.rows === 0) await column.load();

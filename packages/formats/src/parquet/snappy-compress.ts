@@ -44,7 +44,7 @@ function compressBlock(
   let literal = start | 0;
   // Skip ahead faster in data that does not compress: the step grows by one byte for every 32 misses.
   let misses = 32;
-  for (let position = (start + 1) | 0; position < limit; ) {
+  for (let position = (start + 1) | 0; position < limit;) {
     const word = source.getInt32(position, true);
     const hash = Math.imul(word, 0x9e3779b1 | 0) >>> (32 - hashBits);
     const candidate = (start + table[hash]!) | 0;

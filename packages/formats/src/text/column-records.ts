@@ -72,7 +72,7 @@ export class ColumnRecords {
     const reader = this.#readerOf(numberer);
     const from = numberer.load(block.bytes, block.start, block.end, lineFeed);
     const to = from + block.end - block.start;
-    for (let at = from; at < to; ) {
+    for (let at = from; at < to;) {
       const scan = reader.scan(at, to, block.layout);
       // Escapes have been replaced by now.
       const text = numberer.kernel.bytes.subarray(at, scan.end);

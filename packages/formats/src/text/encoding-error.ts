@@ -83,7 +83,7 @@ export function guessWarner(
 }
 
 function firstInvalidLine(bytes: Buffer): { readonly start: number; readonly line: Buffer } {
-  for (let start = 0; ; ) {
+  for (let start = 0; ;) {
     const found = bytes.indexOf(lineFeed, start);
     const end = found < 0 ? bytes.length : found + 1;
     const line = bytes.subarray(start, end);

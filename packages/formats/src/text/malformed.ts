@@ -54,7 +54,7 @@ function byLine(parse: LineParser, block: LineBlock, context: BlockContext): Rec
 
 /** Each line, with its end, as a block of its own. */
 function* linesIn({ bytes, length, offset, isLast, putBack }: LineBlock): Generator<LineBlock> {
-  for (let start = 0; start < length; ) {
+  for (let start = 0; start < length;) {
     const found = bytes.subarray(0, length).indexOf(lineFeed, start);
     const end = found < 0 ? length : found + 1;
     yield {

@@ -120,7 +120,7 @@ export async function showBeginning(
   if (records.begin === undefined) return 0;
   const { path } = context;
   const limit = Math.min(context.recordBytesMax, beginningBytesMax);
-  for (let [count, seen] = [textHeadBytes, 0]; ; ) {
+  for (let [count, seen] = [textHeadBytes, 0]; ;) {
     const { bytes, isWhole } = await firstBytesOf(text, count, seen);
     const { block, sourceOf } = beginningBlock(bytes, isWhole, text.form);
     const first = records.begin(block, context);

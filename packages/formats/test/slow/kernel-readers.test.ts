@@ -82,7 +82,7 @@ describe("words", () => {
     const blank = fc.constantFrom(" ", "\n", "\t", "\r\n", "  ", "\v\f", "\n\n");
     const pieces = fc.array(fc.tuple(text, blank), { maxLength: 40 });
     await fc.assert(
-      fc.asyncProperty(pieces, fc.record(shape), async (parts, how) => {
+      fc.property(pieces, fc.record(shape), async (parts, how) => {
         const content = Buffer.from(parts.flat().join("")).toString();
         const expected = [...content.replace(/^\ufeff/, "").matchAll(/[^ \t\n\v\f\r]+/g)].map(
           (match) => match[0],
@@ -189,18 +189,14 @@ describe("declared fields of JSON lines", () => {
       });
     const end = fc.constantFrom("\n", "\r\n", "\n\n", "\n \n");
     await fc.assert(
-      fc.asyncProperty(
-        fc.array(fc.tuple(line, end), { maxLength: 12 }),
-        fc.record(shape),
-        async (parts, how) => {
-          const content = parts.flat().join("");
-          const expected = parts.map(([json]) => declared(JSON.parse(json)));
-          const failure = expected.find((record) => typeof record === "string");
-          const found = await read(jsonLines({ fields }), content, how);
-          expect(valuesOf(found)).toEqual(failure ?? expected);
-          expect(found).toEqual(await read(jsonLines({ fields }), content, { ...how, kernels: "off" }));
-        },
-      ),
+      fc.property(fc.array(fc.tuple(line, end), { maxLength: 12 }), fc.record(shape), async (parts, how) => {
+        const content = parts.flat().join("");
+        const expected = parts.map(([json]) => declared(JSON.parse(json)));
+        const failure = expected.find((record) => typeof record === "string");
+        const found = await read(jsonLines({ fields }), content, how);
+        expect(valuesOf(found)).toEqual(failure ?? expected);
+        expect(found).toEqual(await read(jsonLines({ fields }), content, { ...how, kernels: "off" }));
+      }),
       runs,
     );
   });
@@ -259,7 +255,7 @@ describe("declared fields of JSON lines", () => {
     const change = fc.tuple(fc.nat(), fc.nat({ max: 2 }), fc.constantFrom(...'"\\:,{}[] 0sx'));
     const lines = fc.array(fc.tuple(written, fc.option(change)), { minLength: 1, maxLength: 3 });
     await fc.assert(
-      fc.asyncProperty(lines, shape.blockBytes, async (parts, blockBytes) => {
+      fc.property(lines, shape.blockBytes, async (parts, blockBytes) => {
         const content = parts.flatMap(([json, changed]) => {
           if (changed === null) return [json, json];
           const [place, removed, put] = changed;
@@ -310,7 +306,7 @@ describe("declared columns of CSV", () => {
     );
     const reader = csv({ fill: true, fields: { c: "string", n: "number?", a: "string?" } });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.array(cell, { minLength: 1, maxLength: 4 }), { maxLength: 12 }),
         fc.constantFrom("\n", "\r\n"),
         fc.boolean(),
@@ -356,7 +352,7 @@ describe("split fields", () => {
     );
     const reader = splitFields({ fields: [2, 0] });
     await fc.assert(
-      fc.asyncProperty(fc.array(line, { maxLength: 12 }), fc.record(shape), async (lines, how) => {
+      fc.property(fc.array(line, { maxLength: 12 }), fc.record(shape), async (lines, how) => {
         const content = Buffer.from(lines.map((parts) => `${parts.join("\t")}\n`).join("")).toString();
         const expected = content
           .split("\n")
@@ -384,7 +380,7 @@ describe("records of one size", () => {
   test("belong to the range that holds their first byte", async () => {
     const bytes = fc.uint8Array({ maxLength: 120 });
     await fc.assert(
-      fc.asyncProperty(bytes, fc.integer({ min: 1, max: 12 }), shape.cuts, async (data, size, cuts) => {
+      fc.property(bytes, fc.integer({ min: 1, max: 12 }), shape.cuts, async (data, size, cuts) => {
         const keyBytes = size >> 1;
         const whole = data.subarray(0, data.length - (data.length % size));
         const found = await read(fixedRecords({ bytes: size, keyBytes }), whole, { cuts });

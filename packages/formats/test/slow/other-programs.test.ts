@@ -1,6 +1,6 @@
 /** What Fanfold writes, Python and DuckDB read as the same values, and the other way round. */
 import { type CsvOptions, csv, jsonLines, splitFields, tsv, type Writer } from "@fanfold/job";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { createSinkFactory } from "../../src/index.js";
 import { rangeOf, recordsOf, temporaryFolder } from "../files.js";
@@ -153,7 +153,7 @@ describe.skipIf(!isPythonHere)("Python", () => {
       const written = write(csv({ ...options, columns }), given);
       expect(await answer({ by: "python_csv", path: written, delimiter })).toEqual(given.map(withoutNull));
     };
-    await fc.assert(fc.asyncProperty(tables, check), runs);
+    await fc.assert(fc.property(tables, check), runs);
   });
 
   test("reads what jsonLines() writes", async () => {
@@ -161,7 +161,7 @@ describe.skipIf(!isPythonHere)("Python", () => {
       const written = write(jsonLines(), given);
       expect(await answer({ by: "python_json", path: written })).toEqual(given.map(plain));
     };
-    await fc.assert(fc.asyncProperty(rows, check), runs);
+    await fc.assert(fc.property(rows, check), runs);
   });
 
   test.each(dialects)("writes what csv() reads, with %j", async ({ delimiter = "," }) => {
@@ -169,7 +169,7 @@ describe.skipIf(!isPythonHere)("Python", () => {
       await answer({ by: "python_csv_writes", path, rows: given.map(plain), delimiter });
       expect(await readBy(csv({ fields }))).toEqual(given.map(record));
     };
-    await fc.assert(fc.asyncProperty(tables, check), runs);
+    await fc.assert(fc.property(tables, check), runs);
   });
 
   test("writes what jsonLines() reads", async () => {
@@ -179,7 +179,7 @@ describe.skipIf(!isPythonHere)("Python", () => {
         given.map((row) => ({ ...record(row), text: row.text ?? undefined })),
       );
     };
-    await fc.assert(fc.asyncProperty(rows, check), runs);
+    await fc.assert(fc.property(rows, check), runs);
   });
 });
 
@@ -190,7 +190,7 @@ describe.skipIf(!isDuckHere)("DuckDB", () => {
       const written = write(csv({ ...options, columns }), given);
       expect(await answer({ by: "duckdb_csv", path: written, delimiter })).toEqual(given.map(plain));
     };
-    await fc.assert(fc.asyncProperty(tables, check), runs);
+    await fc.assert(fc.property(tables, check), runs);
   });
 
   test("reads what jsonLines() writes", async () => {
@@ -198,7 +198,7 @@ describe.skipIf(!isDuckHere)("DuckDB", () => {
       const written = write(jsonLines(), given);
       expect(await answer({ by: "duckdb_json", path: written })).toEqual(given.map(plain));
     };
-    await fc.assert(fc.asyncProperty(rows, check), runs);
+    await fc.assert(fc.property(rows, check), runs);
   });
 
   test.each(["HEADER", "HEADER, DELIMITER ';'", "HEADER, DELIMITER '\t'"])(
@@ -208,7 +208,7 @@ describe.skipIf(!isDuckHere)("DuckDB", () => {
         await answer({ by: "duckdb_writes", path, rows: given.map(plain), options });
         expect(await readBy(csv({ fields }))).toEqual(given.map(record));
       };
-      await fc.assert(fc.asyncProperty(tables, check), runs);
+      await fc.assert(fc.property(tables, check), runs);
     },
   );
 
@@ -219,7 +219,7 @@ describe.skipIf(!isDuckHere)("DuckDB", () => {
         given.map((row) => ({ ...record(row), text: row.text ?? undefined })),
       );
     };
-    await fc.assert(fc.asyncProperty(rows, check), runs);
+    await fc.assert(fc.property(rows, check), runs);
   });
 });
 
@@ -237,6 +237,6 @@ test.skipIf(!isPythonHere || !isDuckHere)(
       const texts = await recordsOf(reader, [rangeOf(written)]);
       expect(texts.map(({ record }) => record)).toEqual(given.map((row) => [row.text]));
     };
-    await fc.assert(fc.asyncProperty(whole, check), runs);
+    await fc.assert(fc.property(whole, check), runs);
   },
 );

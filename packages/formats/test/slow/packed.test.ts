@@ -2,7 +2,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { appendFileSync, readFileSync } from "node:fs";
 import { csv, fixedRecords, textLines, wholeFiles } from "@fanfold/job";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { notTested } from "../../../../test/oracles.js";
 import { createRecordSource, planSplits } from "../../../tables/src/index.js";
@@ -91,7 +91,7 @@ describe.each(programs)("input packed by %s", (program) => {
     const small = packed(`${lines.join("\n")}\n`);
     await fc.assert(
       // What it begins with says which kind of file it is.
-      fc.asyncProperty(fc.integer({ min: 12 * 8, max: small.length * 8 - 1 }), async (bit) => {
+      fc.property(fc.integer({ min: 12 * 8, max: small.length * 8 - 1 }), async (bit) => {
         const bytes = Buffer.from(small);
         bytes[bit >> 3]! ^= 1 << (bit & 7);
         const found = await linesOf(fileOf(folder, "flipped", bytes)).catch((error) => error.code);

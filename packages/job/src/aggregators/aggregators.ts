@@ -58,7 +58,7 @@ class Total {
 
   /** Returns the sum of all values as doubles, without rounding. */
   exact(): ExactSum {
-    for (let rest = this.bigints ?? 0n; rest !== 0n; ) {
+    for (let rest = this.bigints ?? 0n; rest !== 0n;) {
       const part = Number(rest);
       this.numbers.add(part);
       rest = Number.isFinite(part) ? rest - BigInt(part) : 0n;

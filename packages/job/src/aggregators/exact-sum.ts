@@ -99,7 +99,7 @@ export class ExactSum {
 
 function partsOf(units: bigint): readonly number[] {
   const parts: number[] = [];
-  for (let rest = units; rest !== 0n; ) {
+  for (let rest = units; rest !== 0n;) {
     const part = Math.max(-Number.MAX_VALUE, Math.min(Number.MAX_VALUE, doubleOf(rest)));
     parts.push(part);
     rest -= unitsOf(part);

@@ -14,8 +14,7 @@ export type Order<T> =
 
 /** The type of the key that `keyBy` makes from field `F`. `reduce` and `groups` get a missing value as `null`. */
 export type KeyIn<T, F extends keyof T> =
-  | (T[F] & (Key | Decimal))
-  | (unknown extends F ? never : undefined extends T[F] ? null : never);
+  (T[F] & (Key | Decimal)) | (unknown extends F ? never : undefined extends T[F] ? null : never);
 
 /** Fields of a row whose values can be keys. */
 export type KeyField<T> = { [N in keyof T & string]: T[N] extends StepKey | undefined ? N : never }[keyof T &

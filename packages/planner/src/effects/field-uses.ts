@@ -2,14 +2,7 @@
 
 /** `date` is a text with a digit, `object` a new `Date`, `side` a side value, and `outer` a variable of which nothing is known. */
 export type Operand =
-  | "number"
-  | "bigint"
-  | "text"
-  | "date"
-  | "object"
-  | "side"
-  | "outer"
-  | { readonly field: string };
+  "number" | "bigint" | "text" | "date" | "object" | "side" | "outer" | { readonly field: string };
 
 export interface FieldUse {
   readonly field: string;

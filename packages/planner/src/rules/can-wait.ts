@@ -9,7 +9,7 @@ import { needsOf } from "../steps/known-steps.js";
  */
 export function canWait(graph: StepGraph, decided: Decisions, last: number): boolean {
   const { steps, needed } = graph;
-  for (let id = last; graph.onlyReaderOf(id) !== undefined && !decided.folded.has(id); ) {
+  for (let id = last; graph.onlyReaderOf(id) !== undefined && !decided.folded.has(id);) {
     const needs = needsOf(steps, id, decided);
     if (needs.type === "shuffle") return true;
     if (needs.type !== "sameTask")

@@ -25,7 +25,7 @@ export const storeRows: Rule = {
     const compared = new Set<number>();
     // Storing rows moves their readers to a later stage, which can cause more recomputation. Repeat until
     // nothing changes.
-    for (let size = -1; size < stored.size; ) {
+    for (let size = -1; size < stored.size;) {
       size = stored.size;
       const layout = new Layout(graph, { ...decided, stored: new Set(stored) });
       for (const id of [

@@ -190,7 +190,7 @@ class StageList {
     if (comparesRow === "cannot" || usedBy(steps[id]!).every((of) => steps[of]!.isPlain)) return false;
     if (comparesRow === "does") return true;
     // Unknown code is assumed to look the row up, unless its branch keeps the row, and so certainly needs a copy.
-    for (let at = id; steps[at]!.effects.keepsRow !== "does"; ) {
+    for (let at = id; steps[at]!.effects.keepsRow !== "does";) {
       const [of] = usedBy(steps[at]!);
       if (of === undefined || !within.includes(of) || this.#graph.onlyReaderOf(of) !== at) return true;
       at = of;

@@ -13,10 +13,7 @@ export interface FunctionStep<T extends string> {
 }
 
 export type MapStep =
-  | FunctionStep<"map">
-  | FunctionStep<"flatMap">
-  | FunctionStep<"filter">
-  | FunctionStep<"mapValues">;
+  FunctionStep<"map"> | FunctionStep<"flatMap"> | FunctionStep<"filter"> | FunctionStep<"mapValues">;
 
 export const map: StepKind<MapStep> = {
   rows: { fields: "new", isDecoded: false, keepsOrder: true, keepsBroadcast: true, position: "none" },

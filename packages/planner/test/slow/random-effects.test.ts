@@ -1,6 +1,6 @@
 /** Runs generated functions on watched objects. None may do what the analysis says that it cannot. */
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { sweep } from "../../../../test/sweeps.js";
 import { cannot } from "../../src/effects/effects.js";
@@ -270,7 +270,7 @@ function watched(text: string, hasConstant: boolean) {
   };
 }
 
-it("never says that a function cannot do what it does", () => {
+it("never says that a function cannot do what it does", async () => {
   const [done, proved] = [new Set<string>(), new Set<string>()];
   const property = fc.property(functions, fc.boolean(), (text, hasBundle) => {
     // An optional chain cannot be assigned.
@@ -286,12 +286,12 @@ it("never says that a function cannot do what it does", () => {
       if (answer === "cannot") proved.add(effect);
     }
   });
-  fc.assert(property, { numRuns: sweep({ sample: 1_000, full: 30_000 }) });
+  await fc.assert(property, { numRuns: sweep({ sample: 1_000, full: 30_000 }) });
   expect(done.size).toBeGreaterThanOrEqual(8);
   expect(proved.size).toBe(9);
 });
 
-it("never says that an aggregator only reads a row that it modifies, or whose objects reach its state", () => {
+it("never says that an aggregator only reads a row that it modifies, or whose objects reach its state", async () => {
   let proved = 0;
   const property = fc.property(functions, (ofRow) => {
     fc.pre(isValid(ofRow));
@@ -308,7 +308,7 @@ it("never says that an aggregator only reads a row that it modifies, or whose ob
     expect(seen).toMatchObject({ modifies: false, keeps: false, leaks: false });
     expect([...state!].filter((each) => row!.has(each))).toEqual([]);
   });
-  fc.assert(property, { numRuns: sweep({ sample: 1_000, full: 5_000 }), seed: 1 });
+  await fc.assert(property, { numRuns: sweep({ sample: 1_000, full: 5_000 }), seed: 1 });
   expect(proved).toBeGreaterThan(20);
 });
 

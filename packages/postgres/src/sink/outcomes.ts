@@ -61,7 +61,7 @@ export async function commitOutput(
     hooks,
     hasAdvanced: false,
   };
-  for (let tries = 1; ; ) {
+  for (let tries = 1; ;) {
     const outcome = await commitPart(commit, tries < batchTriesMax);
     if (outcome === "done") return;
     commit.hasAdvanced ||= outcome === "advanced";

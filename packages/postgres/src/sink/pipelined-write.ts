@@ -120,7 +120,7 @@ export class PipelinedWrite implements SinkFlow {
     const [{ client, staging }, entry] = [session, this.#entry];
     await noteOwner(session, entry, process.pid);
     await settleLeftovers(session, entry);
-    for (const turn = new TableTurn(session, entry); ; ) {
+    for (const turn = new TableTurn(session, entry); ;) {
       await beginWriting(client, entry);
       await client.query(batchSettings);
       await staging.drop(entry);

@@ -88,7 +88,7 @@ export class PagedRead {
         `SELECT ${keys} ${from} ORDER BY ${keys.map((key) => `${key} DESC`)} LIMIT 1`,
       );
       this.#isDone = this.#last === undefined;
-      for (let size: number = pageRows.first; !this.#isDone; ) {
+      for (let size: number = pageRows.first; !this.#isDone;) {
         const rows = await this.#rows(
           `SELECT ${columns} ${from} WHERE ${this.#unread()} ORDER BY ${keys} LIMIT ${size}`,
         );

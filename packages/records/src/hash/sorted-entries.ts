@@ -156,7 +156,7 @@ export class SortedEntries {
     const keys = kernel.allocate(blockBytes + longest);
     const values = kernel.allocate(blockBytes + slackBytes);
     const out = kernel.allocate(2 * blockBytes + blockRecordsMax * 8 + longest + headBytes);
-    for (let from = 0; from < this.count; ) {
+    for (let from = 0; from < this.count;) {
       const partition = calls.itemPartition(this.#items, from);
       const end =
         calls.writeBlock(this.#items, from, this.count, blockBytes, lengths, keys, values, out) >>> 0;

@@ -12,7 +12,7 @@ export function scriptCompress(input: Buffer, target: Buffer, start: number): nu
   // The step grows by a byte for every 64 misses, which passes quickly over data that does not compress.
   let misses = 64;
   // The format wants the last match to begin 12 bytes before the end, and to stop 5 before it.
-  for (let at = 1; at + 12 <= end; ) {
+  for (let at = 1; at + 12 <= end;) {
     const word = view.getInt32(at, true);
     const slot = (Math.imul(word, 0x9e3779b1) + Math.imul(input[at + 4]!, 0x85ebca6b)) >>> (32 - lz4HashBits);
     const distance = at - seen[slot]!;

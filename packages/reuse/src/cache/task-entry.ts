@@ -133,7 +133,7 @@ class ChunkReader {
   }
 
   async *chunks(bytes: number): AsyncGenerator<Uint8Array> {
-    for (let left = bytes; left > 0; ) {
+    for (let left = bytes; left > 0;) {
       if (this.#rest.length === 0) {
         const next = await this.#source.next();
         if (next.done) throw damaged();

@@ -206,7 +206,7 @@ async function sendSegment(
       const { offset: start, bytes: total } = index.partition(route);
       for (let offset = 0; offset < total; offset += blockBytesMax) {
         const bytes = Buffer.allocUnsafe(Math.min(blockBytesMax, total - offset));
-        for (let at = 0; at < bytes.length; )
+        for (let at = 0; at < bytes.length;)
           at += readSync(file, bytes, at, bytes.length - at, start + offset + at);
         await send({ route, task, offset, total, bytes });
       }

@@ -38,7 +38,7 @@ export async function spoolBlocks(
         ofRead.set(task, region);
         end += total;
       }
-      for (let at = 0; at < bytes.length; )
+      for (let at = 0; at < bytes.length;)
         at += writeSync(file, bytes, at, bytes.length - at, region.start + offset + at);
       region.written += bytes.length;
     }

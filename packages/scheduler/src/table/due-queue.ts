@@ -212,7 +212,7 @@ function withOutcomes<S extends DueState>(state: S, added: readonly DueOutcome[]
   if (added.length === 0) return state;
   const all = merged(state.outcomes, added);
   // The outputs know which periods they have, but only this list knows those that they lack.
-  for (let at = 0; state.spec?.options.period && all.length > dueOutcomesMax && at < all.length - 1; )
+  for (let at = 0; state.spec?.options.period && all.length > dueOutcomesMax && at < all.length - 1;)
     if (all[at]!.state === "succeeded") all.splice(at, 1);
     else at += 1;
   const dropped = all.splice(0, Math.max(0, all.length - dueOutcomesMax));

@@ -9,14 +9,7 @@ import { keepMsDefault } from "../limits.js";
 
 /** The states a job goes through; `states.md` has the table of transitions. */
 export type JobState =
-  | "pending"
-  | "running"
-  | "paused"
-  | "preparing"
-  | "committing"
-  | "succeeded"
-  | "failed"
-  | "cancelled";
+  "pending" | "running" | "paused" | "preparing" | "committing" | "succeeded" | "failed" | "cancelled";
 
 /** One input: its files and their reader. */
 export interface JobSource {

@@ -109,14 +109,7 @@ const stageOptions: { readonly [K in StageOption]: true } = {
   warnings: true,
 };
 type StageOption =
-  | "isSkipped"
-  | "isDropped"
-  | "pieces"
-  | "hasPieceFiles"
-  | "isCoalesced"
-  | "sizes"
-  | "observed"
-  | "warnings";
+  "isSkipped" | "isDropped" | "pieces" | "hasPieceFiles" | "isCoalesced" | "sizes" | "observed" | "warnings";
 
 const columnFields: { readonly [K in keyof ColumnsSnapshot]: true } = {
   length: true,

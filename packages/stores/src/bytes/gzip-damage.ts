@@ -84,7 +84,7 @@ async function findDamage(
   const { fileBytes } = file.range;
   const read = (at: number, length: number): Promise<Buffer> => bytesAt(file, at, length);
   let wholeBytes = 0;
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const head = await read(at, chunkBytes);
     const headerBytes = headerBytesOf(head);
     if (headerBytes === "none") {

@@ -176,7 +176,7 @@ export class OutputFile {
     }
     this.#hash.update(bytes);
     try {
-      for (let at = 0; at < bytes.length; ) at += writeSync(this.#descriptor, bytes, at);
+      for (let at = 0; at < bytes.length;) at += writeSync(this.#descriptor, bytes, at);
     } catch (error) {
       throw outputError(this.path, error);
     }

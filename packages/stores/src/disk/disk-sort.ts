@@ -289,7 +289,7 @@ export class DiskSort<T> {
     const block = this.#block ?? Buffer.allocUnsafe(blockBytes);
     this.#block = undefined;
     try {
-      for (let at = start, end = start + length; at < end; ) {
+      for (let at = start, end = start + length; at < end;) {
         const filled = Math.min(blockBytes, end - at);
         const first = lengthBytes + this.#spill.read(at, filled, block).readUInt32LE();
         at += yield* first > filled ? valuesIn(this.#spill.read(at, first), first) : valuesIn(block, filled);
@@ -309,7 +309,7 @@ export class DiskSort<T> {
         [held, heldAt] = [this.#spill.read(at, Math.min(share, end - at)), at];
       return held.subarray(at - heldAt, at - heldAt + length);
     };
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const nameBytes = read(at, lengthBytes).readUInt32LE();
       const head = read(at + lengthBytes, nameBytes + lengthBytes);
       const [valuesAt, marked] = [at + lengthBytes + head.length, head.readUInt32LE(nameBytes)];

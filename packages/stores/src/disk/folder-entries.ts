@@ -36,7 +36,7 @@ export function* entriesIn(folder: string): Generator<Dirent> {
  * be yielded more than once.
  */
 export function* entriesToTake(folder: string): Generator<Dirent> {
-  for (let before = Number.POSITIVE_INFINITY; ; ) {
+  for (let before = Number.POSITIVE_INFINITY; ;) {
     let count = 0;
     for (const batch of entryBatches(folder)) {
       count += batch.length;

@@ -27,7 +27,7 @@ export class SpillFile {
         rmSync(path, { force: true });
       }
       const { descriptor, bytes: start } = this.#open;
-      for (let at = 0; at < bytes.length; )
+      for (let at = 0; at < bytes.length;)
         at += writeSync(descriptor, bytes, at, bytes.length - at, start + at);
       this.#open.bytes += bytes.length;
       return { start, length: bytes.length };
@@ -38,7 +38,7 @@ export class SpillFile {
 
   read(at: number, length: number, bytes: Buffer = Buffer.allocUnsafe(length)): Buffer {
     const { descriptor, path } = this.#open!;
-    for (let filled = 0; filled < length; ) {
+    for (let filled = 0; filled < length;) {
       const count = readSync(descriptor, bytes, filled, length - filled, at + filled);
       if (count === 0) throw outputError(path, new Error("it became shorter"));
       filled += count;

@@ -204,7 +204,7 @@ export class AzureStore implements ObjectStore, StoreFolders {
     const source = hiddenKeyOf(upload);
     // Azurite would commit the blocks of a deleted blob.
     if ((await this.partsOf(upload)).length === 0 || !(await this.#commit(source, parts))) return false;
-    for (let copies = 0; ; ) {
+    for (let copies = 0; ;) {
       const found = await this.#head(key);
       if (found?.[uploadHeader] === id && isCopied(found)) {
         await this.#forgetSource(key, found);

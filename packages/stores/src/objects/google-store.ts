@@ -192,7 +192,7 @@ export class GoogleStore implements ObjectStore {
     const beforeRetry = async (): Promise<void> =>
       void (await askGoogle({ method: "GET", path: this.#pathOf(sources[0]!) }));
     try {
-      for (let more = {}; ; ) {
+      for (let more = {}; ;) {
         const answer = await askGoogle({
           method: "POST",
           path,

@@ -69,7 +69,7 @@ export class ObjectPieces {
     let start = from;
     for (const span of spans) {
       const end = Math.min(span.end, this.#range.fileBytes);
-      for (start = Math.max(start, span.start); start < end; ) {
+      for (start = Math.max(start, span.start); start < end;) {
         // Services store large objects in parts, and many of them read every part that a request touches.
         const aligned = (Math.floor(start / pieceBytes) + 1) * pieceBytes;
         const piece = this.at(start, end - start <= pieceBytes ? end : aligned);

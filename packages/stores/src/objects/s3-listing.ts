@@ -11,7 +11,7 @@ export async function* s3Pages(
   keysPerPage: number,
 ): AsyncGenerator<FolderPage, void, undefined> {
   const query = { "list-type": "2", ...wanted, "encoding-type": "url", "max-keys": String(keysPerPage) };
-  for (let token: string | undefined = ""; token !== undefined; ) {
+  for (let token: string | undefined = ""; token !== undefined;) {
     const next = token === "" ? {} : { "continuation-token": token };
     const { body } = await askS3(bucket, { method: "GET", query: { ...query, ...next }, hasResult: true });
     const xml = body.toString();

@@ -212,7 +212,7 @@ export class S3Store implements ObjectStore {
   async partsOf({ key, id }: Upload): Promise<readonly UploadedPart[] | undefined> {
     // Some services list a part twice if it was sent twice.
     const parts = new Map<number, UploadedPart>();
-    for (let marker: string | undefined = "0"; marker !== undefined; ) {
+    for (let marker: string | undefined = "0"; marker !== undefined;) {
       const query = { uploadId: id, "part-number-marker": marker };
       const answer = await this.#unlessMissing({ method: "GET", key, query, hasResult: true });
       if (answer === undefined) return undefined;

@@ -150,7 +150,7 @@ export class LoadedFiles {
   /** Returns the lists from `newest` down to `base`, without that. */
   async #between(newest: number, base: number): Promise<readonly number[]> {
     const ids: (number | readonly number[])[] = [];
-    for (let id = newest; id !== base; ) {
+    for (let id = newest; id !== base;) {
       const head = await this.headOf(id);
       ids.push(id, head.covers ?? []);
       id = head.covers ? head.base : head.parent;

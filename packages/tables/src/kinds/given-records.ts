@@ -59,7 +59,7 @@ async function* read(file: FileBytes): AsyncGenerator<unknown> {
   const chunks: Uint8Array[] = [];
   for await (const chunk of file.chunks()) chunks.push(chunk);
   const bytes = Buffer.concat(chunks);
-  for (let at = magic.length; at < bytes.length; ) {
+  for (let at = magic.length; at < bytes.length;) {
     const start = at + 4;
     at = start + bytes.readUInt32LE(at);
     yield decodeValue(bytes.subarray(start, at));

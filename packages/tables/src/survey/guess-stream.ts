@@ -16,7 +16,7 @@ export async function guessStream(
   corrected: Guess = { guess: {} },
 ): Promise<GuessedReader | undefined> {
   const given = corrected.guess;
-  for (let seen = 0; ; ) {
+  for (let seen = 0; ;) {
     const sample = await stream.beginning(sampleBytes, { seen, waitMs });
     const { bytes, isWhole } = sample;
     seen = bytes.length;

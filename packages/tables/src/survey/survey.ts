@@ -48,14 +48,7 @@ export const noValueNote = "it has no value in these rows";
 export type TypeGuess = Omit<FieldGuess, "name">;
 
 type FormatName =
-  | "csv"
-  | "jsonLines"
-  | "parquet"
-  | TableKind["kind"]
-  | "arrow"
-  | "xlsx"
-  | "textLines"
-  | "splitFields";
+  "csv" | "jsonLines" | "parquet" | TableKind["kind"] | "arrow" | "xlsx" | "textLines" | "splitFields";
 
 const formats = { csv, jsonLines, parquet, delta, iceberg, arrow, xlsx, textLines, splitFields };
 

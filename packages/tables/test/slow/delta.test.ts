@@ -43,7 +43,7 @@ describe.skipIf(!hasPython(["deltalake", "pyarrow", "pyroaring"], "Delta Lake"))
   it("has the rows of a model in every version, whichever program has made it", async () => {
     const operations = fc.array(operation, { minLength: 6, maxLength: 12 });
     await fc.assert(
-      fc.asyncProperty(operations, fc.boolean(), fc.boolean(), async (all, isPartitioned, hasVectors) => {
+      fc.property(operations, fc.boolean(), fc.boolean(), async (all, isPartitioned, hasVectors) => {
         const [path, partitionBy] = [newPath(), isPartitioned ? (["shop"] as const) : []];
         const writer = delta({ fields, partitionBy });
         let [model, ids] = [[] as Row[], 0];

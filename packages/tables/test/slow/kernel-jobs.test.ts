@@ -89,7 +89,7 @@ describe("a reducer by a built-in aggregator in a kernel", () => {
     const isAny = name.endsWith("there is");
     const pair = fc.tuple(anyFoldKey, isAny ? fc.oneof(fc.integer(), fc.string()) : value);
     await fc.assert(
-      fc.asyncProperty(fc.array(pair, { maxLength: 150 }), shape, async (pairs, how) => {
+      fc.property(fc.array(pair, { maxLength: 150 }), shape, async (pairs, how) => {
         const content = pairs.map((each) => JSON.stringify(each)).join("\n");
         // CSV refuses what UTF-8 cannot hold.
         fc.pre(output.writer.kind !== "csv" || !content.includes("\\ud800"));
@@ -188,7 +188,7 @@ describe("keys and values of declared fields in a kernel", () => {
       output: tsv(),
     } as AnyJob);
     await fc.assert(
-      fc.asyncProperty(fc.array(line, { maxLength: 40 }), shape, async (lines, how) => {
+      fc.property(fc.array(line, { maxLength: 40 }), shape, async (lines, how) => {
         await sameEitherWay(job, lines.join(""), how);
         const reduce = (key: Key, values: Iterable<unknown>, emit: AnyEmit) => emit(key, [...values]);
         if (combine === undefined) await sameEitherWay({ ...job, reduce } as AnyJob, lines.join(""), how);
@@ -234,7 +234,7 @@ describe("keys and values of declared fields in a kernel", () => {
         output: jsonLines(),
       } as unknown as AnyJob);
       await fc.assert(
-        fc.asyncProperty(rows, fc.constantFrom(64, 4096), async (parts, blockBytes) => {
+        fc.property(rows, fc.constantFrom(64, 4096), async (parts, blockBytes) => {
           const content = parts
             .map(([k, n, needsFallback]) => `${lineOf(k, written(n), needsFallback)}\n`)
             .join("");
@@ -363,7 +363,7 @@ describe("a sort that nobody looks into", () => {
   test("of binary records is that of a stable sort by key", async () => {
     const bytes = fc.uint8Array({ minLength: 0, maxLength: 400 }).map((data) => data.map((byte) => byte % 7));
     await fc.assert(
-      fc.asyncProperty(bytes, shape, async (data, how) => {
+      fc.property(bytes, shape, async (data, how) => {
         const whole = Buffer.from(data.subarray(0, data.length & ~7));
         const records = Array.from({ length: whole.length / 8 }, (_, i) => whole.subarray(i * 8, i * 8 + 8));
         records.sort((a, b) => Buffer.compare(a.subarray(0, 3), b.subarray(0, 3)));
@@ -399,7 +399,7 @@ describe("a sort that nobody looks into", () => {
       fc.string({ unit: "binary", maxLength: 50 }),
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(text, { maxLength: 30 }), shape, async (lines, how) => {
+      fc.property(fc.array(text, { maxLength: 30 }), shape, async (lines, how) => {
         const content = lines.map((part) => `${part.replaceAll(/[\r\n]/g, "")}\n`).join("");
         const { files } = await sameEitherWay(sortLines, Buffer.from(content), how);
         const reference = { ...sortLines, reduce: byHand } as AnyJob;

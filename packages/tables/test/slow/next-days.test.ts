@@ -90,7 +90,7 @@ async function goOnAfter(call: number, out: string, [key, , fault, next]: Scenar
 async function stopAtEachCall(...scenario: Scenario): Promise<void> {
   pauses.onPause = () => vi.setSystemTime(Date.now() + 21 * 60_000);
   let call = 0;
-  for (let hasMore = true; hasMore; ) {
+  for (let hasMore = true; hasMore;) {
     vi.setSystemTime(vi.getRealSystemTime());
     const out = places[scenario[1]]();
     hasMore = await goOnAfter(++call, out, scenario).catch((cause: Error) =>

@@ -1,6 +1,6 @@
 /** Two workers publish each job, and a store answers them in a seeded order. A real service reaches most of these orders too rarely for a test. */
 import { delta, parquet } from "@fanfold/job";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { seeds } from "../../../../test/sweeps.js";
 import { fileOf, recordsOf, temporaryFolder } from "../../../formats/test/files.js";
@@ -88,7 +88,7 @@ test.each<[string, (out: string) => Promise<PublishRequest[]>, (out: string) => 
     const out = `memory://bucket/out-${cases++}`;
     store = new ConditionalStore();
     const requests = await stage(out);
-    const delays = fc.sample(turns, { seed, numRuns: 1000, unbiased: true });
+    const delays = await fc.sample(fc.noBias(turns), { seed, numRuns: 1000 });
     store.delayBy(() => delays.pop() ?? 0);
     const ends = await Promise.allSettled([...requests, ...requests].map((request) => publish(request)));
     delays.length = 0;

@@ -171,7 +171,7 @@ test(
   async () => {
     /** Runs whose maps spilled, without a combiner and with one, and whose reduces merged in several passes. */
     const ways = { ran: 0, plain: 0, combined: 0, merged: 0 };
-    const property = fc.asyncProperty(anyPlan, anyHow, async (plan, how) => {
+    const property = fc.property(anyPlan, anyHow, async (plan, how) => {
       const ran = await runPlan(plan, how);
       if (ran === undefined) return;
       ways.ran += 1;
@@ -199,7 +199,7 @@ async function outcomeOf(job: AnyJob, content: Buffer, how: How): Promise<unknow
 test(
   "bytes that are not UTF-8 are told or replaced by kernels as by the fallback",
   async () => {
-    const property = fc.asyncProperty(
+    const property = fc.property(
       anyPlan,
       anyHow,
       anyBreaks,
@@ -221,13 +221,14 @@ test(
 test.each(["mean", "numbers", "count"] as const)(
   "the reducer %s needs no table of numbers",
   async (reduce) => {
-    const [plan, how] = fc.sample(
+    const drawn = await fc.sample(
       fc.tuple(
         anyPlan.filter(({ input }) => input.records.length > 9),
         anyHow,
       ),
       { seed: 1, numRuns: 1 },
-    )[0]!;
+    );
+    const [plan, how] = drawn[0]!;
     const ran = await runPlan(
       { ...plan, map: "fractions", combine: "none", reduce },
       { ...how, off: ["number-table"] },

@@ -94,7 +94,7 @@ async function rerunAfter(call: number, out: string, scenario: Scenario): Promis
 async function failEachCall(...scenario: Scenario): Promise<void> {
   pauses.onPause = () => vi.setSystemTime(Date.now() + 21 * 60_000);
   let call = 0;
-  for (let hasMore = true; hasMore; ) {
+  for (let hasMore = true; hasMore;) {
     vi.setSystemTime(vi.getRealSystemTime());
     const out = places[scenario[2]]();
     await publish(await jobAt(out, scenario, ["mon a", "tue a"]));

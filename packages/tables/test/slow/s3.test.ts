@@ -112,7 +112,7 @@ describe.skipIf(s3Problem !== undefined)("S3", () => {
       const crash = (step: string): void => {
         if (seen.size < seen.add(step).size) throw new Error("crashed");
       };
-      for (let before = -1; before < seen.size; ) {
+      for (let before = -1; before < seen.size;) {
         before = seen.size;
         await act(request, crash).catch((error: Error) => expect(error.message).toContain("crashed"));
       }

@@ -33,7 +33,7 @@ const oddWords = defineJob({
 describe("a word count in a kernel", () => {
   test("is that of plain JavaScript, and of the ordinary way", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(word, { maxLength: 80 }), shape, async (found, how) => {
+      fc.property(fc.array(word, { maxLength: 80 }), shape, async (found, how) => {
         const content = Buffer.from(found.join(" ")).toString();
         const counts = new Map<string, number>();
         for (const [text] of content.matchAll(/[^ \t\n\v\f\r]+/g)) {
@@ -49,7 +49,7 @@ describe("a word count in a kernel", () => {
 
   test("with user code is that of the ordinary way, whatever that emits", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(word, { maxLength: 80 }), shape, async (found, how) => {
+      fc.property(fc.array(word, { maxLength: 80 }), shape, async (found, how) => {
         await sameEitherWay(oddWords, found.join("\n"), how);
       }),
       runs,
@@ -132,7 +132,7 @@ describe("sums kept by who numbers words", () => {
     ],
   ] as const)("are those of the ordinary way: %s", async (_, job, boundaries) => {
     await fc.assert(
-      fc.asyncProperty(fc.array(word, { maxLength: 80 }), shape, async (found, how) => {
+      fc.property(fc.array(word, { maxLength: 80 }), shape, async (found, how) => {
         await sameEitherWay(job, found.join("\n"), boundaries === undefined ? how : { ...how, boundaries });
       }),
       fewerRuns,

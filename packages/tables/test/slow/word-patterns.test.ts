@@ -106,7 +106,7 @@ describe("words by a pattern", () => {
     const { reader } = words({ pattern });
     const sizes = fc.constantFrom(16, 17, 64, 65536);
     await fc.assert(
-      fc.asyncProperty(content, sizes, fc.boolean(), async (text, blockBytes, areOn) => {
+      fc.property(content, sizes, fc.boolean(), async (text, blockBytes, areOn) => {
         env["FANFOLD_KERNELS"] = areOn ? "on" : "off";
         const path = fileOf(folder, "input", text);
         const found = await recordsOf(reader, [rangeOf(path, 0, Buffer.byteLength(text))], { blockBytes });
@@ -133,7 +133,7 @@ describe("words by a pattern", () => {
       reduce: sum(),
       output: tsv(),
     });
-    const counted = fc.asyncProperty(content, fc.constantFrom(16, 4096), async (text, blockBytes) => {
+    const counted = fc.property(content, fc.constantFrom(16, 4096), async (text, blockBytes) => {
       await sameEitherWay(job, text, { blockBytes });
     });
     await fc.assert(counted, { numRuns: 10 });

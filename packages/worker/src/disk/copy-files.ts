@@ -43,7 +43,7 @@ function* chunksOf(segments: readonly OpenSegment[]): Generator<Uint8Array, unde
   let left = segments.reduce((sum, { bytes }) => sum + bytes, 0);
   let [chunk, filled] = [Buffer.allocUnsafe(Math.min(chunkBytesMax, left)), 0];
   for (const { file, bytes } of segments) {
-    for (let position = 0; position < bytes; ) {
+    for (let position = 0; position < bytes;) {
       const read = readSync(file, chunk, filled, Math.min(chunk.length - filled, bytes - position), position);
       if (read === 0) throw new FanfoldError("SEGMENT_CORRUPT", "The segment is truncated.");
       [position, filled, left] = [position + read, filled + read, left - read];

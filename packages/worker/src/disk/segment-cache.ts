@@ -150,7 +150,7 @@ export function readRange(path: string, start: number, end: number): Buffer {
 /** Like `readRange`, for a file that is open. */
 export function readOpenRange(file: number, path: string, start: number, end: number): Buffer {
   const data = Buffer.allocUnsafe(end - start);
-  for (let filled = 0; filled < data.length; ) {
+  for (let filled = 0; filled < data.length;) {
     const read = readSync(file, data, filled, data.length - filled, start + filled);
     if (read === 0) throw new FanfoldError("SEGMENT_CORRUPT", `${path} is truncated.`);
     filled += read;

@@ -122,7 +122,7 @@ function piecesOf(files: readonly FoundFile[]): Piece[][] {
   const parts: Piece[][] = [];
   let room = 0;
   for (const { source, bytes } of files) {
-    for (let start = 0; start < bytes; ) {
+    for (let start = 0; start < bytes;) {
       if (room === 0) {
         parts.push([]);
         room = partBytes;

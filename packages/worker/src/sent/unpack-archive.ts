@@ -126,7 +126,7 @@ class Contents {
   }
 
   async copy(bytes: number, file: FileHandle): Promise<void> {
-    for (let left = bytes; left > 0; ) {
+    for (let left = bytes; left > 0;) {
       if (this.#rest.length === 0) {
         if (this.#next === undefined) throw damaged();
         this.#rest = await this.#next;

@@ -77,7 +77,7 @@ export class SegmentReceiver {
 
   #write(data: Uint8Array): void {
     const { file, memory } = this.#target;
-    for (let written = 0; written < data.length; ) written += writeSync(file, data, written);
+    for (let written = 0; written < data.length;) written += writeSync(file, data, written);
     const isKept = data.length <= Math.min(memory.freeBytes, this.#sizes.length * smallPartBytesMax);
     if (isKept) memory.freeBytes -= data.length;
     const cached = isKept ? { start: this.#written, bytes: Buffer.from(data) } : undefined;

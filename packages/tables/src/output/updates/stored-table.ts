@@ -149,7 +149,7 @@ async function fromEarlierFiles<T>(
       if (tableOf(file.name) === output && file.records > 0 && file.jobId !== jobId)
         yield `${out}/${file.name}`;
   }
-  for (let head = await files.head(manifestName); head !== undefined; ) {
+  for (let head = await files.head(manifestName); head !== undefined;) {
     const before = head.jobId;
     try {
       return await read(paths(), async () => (await files.head(manifestName))?.jobId === before);
