@@ -2,6 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { afterEach, describe, expect, it } from "vitest";
 import { fanfold, jobs } from "../harness/fanfold-process.js";
 import { notTested } from "../oracles.js";
@@ -73,10 +74,16 @@ describe.skipIf(!areAllWanted || problem !== undefined)("a fleet whose links are
     longMs,
   );
 
-  it(
-    "ends a job right though what one worker sends to the other arrives at a byte a second, and holds no more for it",
-    async () => {
-      const fleet = await Fleet.start({ coordinators: ["a"], workers: ["w1", "w2"], relayed: ["w1", "w2"] });
+  it.each([
+    ["from the handshake on", 0],
+    ["for a time in the middle of a fetch", 64 * 1024],
+  ])(
+    "ends a job right though a worker's link passes a byte a second %s, and holds no more for it",
+    async (_, afterBytes) => {
+      const preload = fileURLToPath(new URL("collect-garbage.cjs", import.meta.url));
+      const env = { NODE_OPTIONS: `--require ${JSON.stringify(preload)}` };
+      const workers = ["w1", "w2"];
+      const fleet = await Fleet.start({ coordinators: ["a"], workers, relayed: workers, env });
       const input = join(fleet.dir, "input.txt");
       // Random letters cannot be compressed. Half of them go from one worker to the other.
       const lines = Array.from({ length: 700_000 }, () => `${randomBytes(165).toString("base64")}\n`);
@@ -93,15 +100,18 @@ describe.skipIf(!areAllWanted || problem !== undefined)("a fleet whose links are
         "--quiet",
       ]);
       expect(ran.exitCode, ran.stderr).toBe(0);
-      await fleet.relay.pass({ type: "trickle", bytesPerSecond: 1 });
-      const pids = ["w1", "w2"].map((name) => fleet.process(name).child.pid ?? 0);
+      await fleet.relay.pass({ type: "trickle", bytesPerSecond: 1, afterBytes });
+      const pids = workers.map((name) => fleet.process(name).child.pid ?? 0);
       const before = pids.map(rssBytes);
       let most = 0;
       const watch = setInterval(() => {
         most = Math.max(most, ...pids.map((pid, n) => rssBytes(pid) - (before[n] ?? 0)));
       }, 100);
       const out = join(fleet.dir, "out");
-      const { exitCode, stderr } = await fleet.submit("sort-lines.ts", input, out, more).finished;
+      const { finished } = fleet.submit("sort-lines.ts", input, out, more);
+      // A handshake times out, but a fetch waits for as long as bytes arrive.
+      if (afterBytes > 0) await fleet.relay.trickled(15).then(() => fleet.relay.pass({ type: "pass" }));
+      const { exitCode, stderr } = await finished;
       clearInterval(watch);
       expect(exitCode, stderr).toBe(0);
       expect(partsOf(out)).toEqual(partsOf(calm));

@@ -18,6 +18,7 @@ export interface FleetOptions {
   readonly workers: readonly string[];
   /** Of each worker. */
   readonly slots?: number;
+  /** Further variables of each worker. */
   readonly env?: NodeJS.ProcessEnv;
   /** Links between these, both ways, pass through a {@link Relay}. */
   readonly relayed?: readonly string[];
@@ -130,12 +131,12 @@ export class Fleet {
   async startWorker(name: string): Promise<void> {
     const host = this.network.host(name);
     const args = ["worker", "--name", name, "--slots", String(this.#options.slots ?? 2), "--network-shuffle"];
-    const { hidden, edge = [] } = this.#options;
+    const { hidden, edge = [], env = {} } = this.#options;
     const listen = edge.includes(name) ? [] : ["--listen", `${host.address}:${workerPort}`];
     const hiding = ["unshare", "--mount", "sh", "-c", 'mount -t tmpfs none "$0" && exec "$@"'];
     const through = [...host.namespace.through, ...(hidden === undefined ? [] : [...hiding, hidden])];
     const own = ["--data-dir", join(this.dir, name), "--has", name];
-    const started = new FanfoldProcess([...args, ...listen, ...own, ...this.at()], { through });
+    const started = new FanfoldProcess([...args, ...listen, ...own, ...this.at()], { through, env });
     this.processes.set(name, started);
     await started.printed(/worker is up/);
   }

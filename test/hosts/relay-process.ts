@@ -11,11 +11,11 @@ export interface Route {
   readonly targetPort: number;
 }
 
-/** How bytes pass. `trickle`: so many a second, and no more is taken from the sender than one read. */
+/** How bytes pass. `trickle`: after the first bytes of a connection, so many a second, and no more is taken from the sender than one read. */
 export type Manner =
   | { readonly type: "pass" }
   | { readonly type: "delay"; readonly meanMs: number; readonly spreadMs: number }
-  | { readonly type: "trickle"; readonly bytesPerSecond: number };
+  | { readonly type: "trickle"; readonly bytesPerSecond: number; readonly afterBytes: number };
 
 /** What may be on its way in one direction; then the sender is not read from. */
 const queuedBytesMax = 4 * 1024 * 1024;
@@ -28,6 +28,8 @@ class Direction {
   readonly #to: Socket;
   readonly #queue: { readonly dueMs: number; readonly bytes: number; readonly pass: () => void }[] = [];
   #queuedBytes = 0;
+  #takenBytes = 0;
+  #trickledBytes = 0;
   #lastMs = 0;
 
   constructor(from: Socket, to: Socket) {
@@ -41,7 +43,8 @@ class Direction {
   }
 
   #take(chunk: Buffer): void {
-    if (manner.type === "trickle") {
+    this.#takenBytes += chunk.length;
+    if (manner.type === "trickle" && this.#takenBytes > manner.afterBytes) {
       this.#from.pause();
       const everyMs = 1000 / manner.bytesPerSecond;
       this.#later(0, () => this.#trickle(chunk, everyMs));
@@ -65,12 +68,15 @@ class Direction {
   #waitForHead(): void {
     const [head] = this.#queue;
     if (head === undefined) return;
-    setTimeout(() => {
-      this.#queue.shift();
-      this.#queuedBytes -= head.bytes;
-      head.pass();
-      this.#waitForHead();
-    }, head.dueMs - performance.now());
+    setTimeout(
+      () => {
+        this.#queue.shift();
+        this.#queuedBytes -= head.bytes;
+        head.pass();
+        this.#waitForHead();
+      },
+      Math.max(0, head.dueMs - performance.now()),
+    );
   }
 
   #trickle(chunk: Buffer, everyMs: number): void {
@@ -81,6 +87,7 @@ class Direction {
       return;
     }
     this.#to.write(chunk.subarray(0, 1));
+    console.log(`trickled ${++this.#trickledBytes}`);
     const rest = chunk.subarray(1);
     setTimeout(() => (rest.length > 0 ? this.#trickle(rest, everyMs) : this.#goOn()), everyMs);
   }

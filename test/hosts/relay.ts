@@ -3,7 +3,7 @@
  * translation on the host it comes from, to a process on a host between them; loss is the kernel's own, packet by packet.
  */
 import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
+import { on, once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createInterface, type Interface } from "node:readline";
 import { transformSync } from "esbuild";
@@ -87,6 +87,11 @@ export class Relay {
     await told;
   }
 
+  /** Resolves when so many bytes of one connection have trickled through. */
+  trickled(bytes: number): Promise<void> {
+    return this.#said(`trickled ${bytes}`);
+  }
+
   async close(): Promise<void> {
     const ended = once(this.#child, "close");
     this.#child.stdin?.end();
@@ -94,9 +99,6 @@ export class Relay {
   }
 
   async #said(line: string): Promise<void> {
-    for (;;) {
-      const [heard] = (await once(this.#lines, "line")) as [string];
-      if (heard === line) return;
-    }
+    for await (const [heard] of on(this.#lines, "line")) if (heard === line) return;
   }
 }
