@@ -119,7 +119,7 @@ describe.skipIf(!hasSpark)("a job on Spark", { timeout: 600_000 }, () => {
   it("is refused if the machines have no Node", async () => {
     const engine = spark("spark.executorEnv.FANFOLD_NODE=/nowhere/node");
     const { exitCode, stderr } = await new JobPlace(shares).start(["in", "--out", "out"], engine).finished;
-    expect(stderr).toContain("has no /nowhere/node. Install Node 20");
+    expect(stderr).toContain("has no /nowhere/node. Install Node 26");
     expect(exitCode).toBe(2);
   });
 

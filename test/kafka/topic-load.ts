@@ -9,7 +9,7 @@ import { type Fault, started, succeeded } from "../loading/lake.js";
 import { notTested } from "../oracles.js";
 
 export const canTestKafka: boolean = hasKafka && Number.parseInt(process.versions.node, 10) >= 24;
-if (!canTestKafka) notTested("Kafka, which needs Node 24 and the packages in FANFOLD_KAFKA");
+if (!canTestKafka) notTested("Kafka, which needs the packages in FANFOLD_KAFKA");
 
 export const runArguments: readonly string[] = ["job.ts", "--out", "lake", "--mode", "append", "--json"];
 let topics = 0;

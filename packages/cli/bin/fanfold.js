@@ -4,12 +4,13 @@
 const { existsSync } = require("node:fs");
 const { join } = require("node:path");
 
+// The versions that earlier releases took are not refused.
 const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
 if (!(major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19))) {
   // From 22.2 on, Node has all that the command uses, but programs cannot require() the library.
   const mayWork = major === 22 && minor >= 2;
   console.error(
-    `${mayWork ? "warning" : "error USAGE"}: fanfold needs Node 20.19 or a later 20, or 22.12 and newer; this is ${process.version}.`,
+    `${mayWork ? "warning" : "error USAGE"}: fanfold needs Node 26 or newer; this is ${process.version}.`,
   );
   if (!mayWork) process.exit(2);
 }

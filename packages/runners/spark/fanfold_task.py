@@ -58,7 +58,7 @@ def check_node(name, pack):
     other = "pass --conf spark.executorEnv.FANFOLD_NODE=/path/to/node."
     node = shutil.which(name)
     if node is None and not os.path.isfile(name):
-        raise Refusal("The host %s has no %s. Install Node 20 there, or %s" % (host, name, other))
+        raise Refusal("The host %s has no %s. Install Node 26 there, or %s" % (host, name, other))
     try:
         version = subprocess.check_output([node or name, "--version"], stderr=subprocess.STDOUT, encoding="utf-8").split()[-1]
     except (OSError, subprocess.CalledProcessError) as error:
@@ -69,7 +69,7 @@ def check_node(name, pack):
     major, minor = (int(part) for part in version.lstrip("v").split(".")[:2])
     # An older Node refuses the options of `Runtime.command` before any program of ours could say why.
     if (major, minor) < (22, 2) and not (major == 20 and minor >= 15):
-        raise Refusal("The host %s has Node %s. Install Node 20.19, or 22.12 and newer, or %s" % (host, version, other))
+        raise Refusal("The host %s has Node %s. Install Node 26, or %s" % (host, version, other))
 
 
 def limit_advice():

@@ -86,5 +86,5 @@ export async function followTasks(
 
 function adviceWithoutReports({ out }: EngineJob): string {
   const access = builtInSchemes([out]).length > 0 ? "have credentials for" : "see";
-  return `No task has reported its result. Does each machine ${access} ${out}, and have Node 20.19 or 22.12 and newer in its PATH or at FANFOLD_NODE?`;
+  return `No task has reported its result. Does each machine ${access} ${out}, and have Node 26 in its PATH or at FANFOLD_NODE?`;
 }

@@ -136,7 +136,7 @@ export const runningVerbs: readonly Verb[] = [
     ],
     examples: [
       "fanfold pack report.ts --out app",
-      "fanfold pack report.ts --out app --node node-v22.12.0-linux-arm64.tar.xz",
+      "fanfold pack report.ts --out app --node node-v26.15.1-linux-arm64.tar.xz",
     ],
     load: async () => (await import("../commands/pack.js")).pack,
   },

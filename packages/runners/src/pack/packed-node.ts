@@ -14,7 +14,7 @@ export interface PackedNode {
 }
 
 const remedy =
-  "Download the archive of Node for the cluster's hosts from nodejs.org, such as node-v22.12.0-linux-x64.tar.xz, and pass it with --node.";
+  "Download the archive of Node for the cluster's hosts from nodejs.org, such as node-v26.15.1-linux-x64.tar.xz, and pass it with --node.";
 /** Where Node's archives and Linux packages keep the licence. */
 const licences = [
   "LICENSE",
