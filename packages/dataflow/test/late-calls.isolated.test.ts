@@ -11,6 +11,8 @@ type Emits = Emit<string, number>;
 type Context = MapContext<unknown>;
 
 const records = ["x", "y", "z"];
+/** A timer of the test runner may end while a task starts one, which leaves their count the same. */
+const inTest = { isInTest: true };
 const jobOf = (functions: object): AnyJob => ({ ...base, ...functions }) as unknown as AnyJob;
 
 describe("a promise that nobody awaits", () => {
@@ -32,7 +34,7 @@ describe("a promise that nobody awaits", () => {
       'context.output("odd").write was called after map',
     ],
   ])("fails the task when it uses %s", async (_what, map, message) => {
-    const { error } = await mapWith(jobOf({ map }), records);
+    const { error } = await mapWith(jobOf({ map }), records, inTest);
     expect(error).toBeInstanceOf(LateCall);
     expect(error.message).toContain(message);
     expect(error.message).toMatch(
@@ -55,7 +57,7 @@ describe("a promise that nobody awaits", () => {
 
   test("is named with all functions that may have started it", async () => {
     const setup = ({ counters }: Context): void => void pause(20).then(() => counters.add("begun"));
-    const { error } = await mapWith(jobOf({ map: () => undefined, setup }), records);
+    const { error } = await mapWith(jobOf({ map: () => undefined, setup }), records, inTest);
     expect(error.message).toContain("was called after setup and map had returned");
   });
 
@@ -115,6 +117,6 @@ test.each<[string, (...given: never[]) => unknown]>([
   ["a parameter", (_row, _sides, { counters }: Context) => void pause(20).then(() => counters.add("n"))],
   ["rest parameters", (...given: Context[]) => void pause(20).then(() => given[2]!.counters.add("n"))],
 ])("a step of a pipeline that takes the context as %s fails for a late call", async (_how, late) => {
-  const counted = run([1], (rows) => ({ rows: rows.filter(late as () => boolean) }));
+  const counted = run([1], (rows) => ({ rows: rows.filter(late as () => boolean) }), inTest);
   await expect(counted).rejects.toThrow("is an await missing?");
 });

@@ -21,6 +21,7 @@ export interface PipelineRunOptions {
   readonly skipsRecords?: boolean;
   readonly recomputesAll?: boolean;
   readonly setsPartitions?: boolean;
+  readonly isInTest?: boolean;
   readonly sourceBytes?: readonly number[];
   readonly rules?: readonly Rule[];
   /** Default: a batch for each record. */
@@ -62,7 +63,7 @@ export async function runPipeline(
     {
       attempt: (stage, task) => {
         const own = attemptSettings(`${root}/${stage.id}`, stage.kind, task);
-        const options = { ...own, skipBadRecords };
+        const options = { ...own, skipBadRecords, isInTest: given.isInTest };
         if (given.sideBytes) return { ...options, limits: { bytesMax: { sideValue: given.sideBytes } } };
         return memoryBytes === undefined
           ? options
