@@ -120,6 +120,21 @@ describe("a wrong word", () => {
     expect(await refusalOf("wait", "j1", "../x")).toMatch(/An id can contain only letters/);
   });
 
+  it("is not repeated if it may be an invitation", async () => {
+    const invitation = `fanfold1.client.abc.${"s".repeat(43)}.${"a".repeat(43)}`;
+    for (const verb of ["login", "join"]) {
+      expect(await refusalOf(verb, "127.0.0.1:1", invitation)).toBe(
+        `error USAGE: too many arguments for '${verb}'. Expected 1 argument but got 2. See: fanfold ${verb} --help\n`,
+      );
+      const asFile = await refusalOf(verb, "127.0.0.1:1", "--token-file", invitation);
+      expect(asFile).toContain("--token-file takes a file, not the invitation itself");
+      expect(asFile).not.toContain("sss");
+      expect(await refusalOf(verb, "127.0.0.1:1", "--token-file", "fanfold1.txt")).toMatch(
+        /cannot be read: ENOENT.*fanfold1\.txt/,
+      );
+    }
+  });
+
   it("is not the only error that says what to do next, and exits as its kind does", () => {
     const unknown = new FanfoldError("JOB_UNKNOWN", "There is no job j1.");
     expect(errorText(unknown)).toBe("error JOB_UNKNOWN: There is no job j1. See: fanfold jobs");

@@ -17,7 +17,12 @@ import { stateFolder, userFolder } from "../files/user-folders.js";
 import { currentLogin, logInOnCoordinator, logInWith, loginFile } from "../joining/current-login.js";
 import { askCoordinators, fetchAuthority } from "../joining/enrolment-client.js";
 import { IdentityFolder } from "../joining/identity-folder.js";
-import { fingerprintOf, type InvitationText, parseInvitation } from "../joining/invitation-text.js";
+import {
+  fingerprintOf,
+  type InvitationText,
+  isInvitation,
+  parseInvitation,
+} from "../joining/invitation-text.js";
 import { addressTowards, chosenOptions } from "../joining/joined-daemon.js";
 import { hasExpired } from "../joining/renewal.js";
 import { type Address, defaultListen, parseListen, urlOf } from "../option-values.js";
@@ -274,6 +279,12 @@ async function readInvitation(file: string | undefined): Promise<InvitationText>
     return parseInvitation(readFileSync(file, "utf8"));
   } catch (cause) {
     if (cause instanceof FanfoldError) throw cause;
+    // The cause quotes the path, which is then the secret.
+    if (isInvitation(file))
+      throw new FanfoldError(
+        "USAGE",
+        "--token-file takes a file, not the invitation itself. Pass -, and paste the invitation.",
+      );
     throw new FanfoldError("USAGE", `The invitation cannot be read: ${(cause as Error).message}.`, { cause });
   }
 }

@@ -15,10 +15,15 @@ export function formatInvitation({ role, id, secret, authority }: InvitationText
   return ["fanfold1", role, id, secret, authority].join(".");
 }
 
+const invitationPattern = /^fanfold1\.([a-z-]+)\.(\w{1,40})\.([\w-]{43})\.([\w-]{43})$/;
+
+export function isInvitation(text: string): boolean {
+  return invitationPattern.test(text.trim());
+}
+
 /** @throws `INVITATION_REFUSED` */
 export function parseInvitation(text: string): InvitationText {
-  const [, given, id = "", secret = "", authority = ""] =
-    /^fanfold1\.([a-z-]+)\.(\w{1,40})\.([\w-]{43})\.([\w-]{43})$/.exec(text.trim()) ?? [];
+  const [, given, id = "", secret = "", authority = ""] = invitationPattern.exec(text.trim()) ?? [];
   const role = invitedRoles.find((each) => each === given);
   if (role !== undefined) return { role, id, secret, authority };
   const message =

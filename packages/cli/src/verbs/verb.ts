@@ -38,7 +38,11 @@ export function needed(option: Option): Option {
 
 /** Formats a commander error like any other error: one line with the code, the problem and the next step. */
 export function usageErrorText(text: string, path: string): string {
-  const what = text.trim().replace(/^error: /, "");
+  // Commander lists surplus arguments. One may be an invitation or a token, which must not reach a log.
+  const what = text
+    .trim()
+    .replace(/^error: /, "")
+    .replace(/^(too many arguments.*? but got \d+): .*/s, "$1");
   const line = what.replace(/\n\((Did you mean .*)\)$/, ". $1");
   const end = /[.?]$/.test(line) ? "" : ".";
   return `error USAGE: ${line}${end} See: fanfold ${path === "" ? "" : `${path} `}--help\n`;
