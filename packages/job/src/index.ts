@@ -460,6 +460,7 @@ export {
   keyTypeOf,
 } from "./values/key-order.js";
 export { literal, literalKey, valueOfLiteral } from "./values/literal.js";
+export { isRawJson, rawJson } from "./values/raw-json.js";
 export {
   builtInNameOf,
   isByteArray,

@@ -1,5 +1,6 @@
 /** The JSON writer for files and databases. Unlike `JSON.stringify`, it never silently turns a value into `null` or `{}`. */
 
+import { isRawJson } from "./values/raw-json.js";
 import { isMapObject, isSetObject } from "./values/realms.js";
 
 /** The rules for writing JSON that differ between destinations, such as files and databases. */
@@ -65,6 +66,7 @@ function objectJson(value: object, dialect: JsonDialect, depth: number): string 
       text += `${text === "" ? "" : ","}[${writeJson(key, dialect, depth)},${writeJson(mapped, dialect, depth)}]`;
     return `[${text}]`;
   }
+  if (isRawJson(value)) return value.rawJSON;
   for (const name of Object.keys(value)) {
     const field = (value as Readonly<Record<string, unknown>>)[name];
     if (field !== undefined || !omitsUndefined)

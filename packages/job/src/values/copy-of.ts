@@ -1,5 +1,6 @@
 import { isInstanceCopy, withValuesMapped } from "./instance-copy.js";
 import { KeyMap } from "./key-map.js";
+import { isRawJson } from "./raw-json.js";
 import { builtInNameOf, isMapObject, isRootPrototype, isSetObject } from "./realms.js";
 
 /**
@@ -35,6 +36,7 @@ function copyWith<T extends object>(value: T, inner: (part: unknown) => unknown)
   if (Array.isArray(value))
     return withFields(value.some((part) => typeof part === "object") ? value.map(inner) : value.slice());
   const prototype = Object.getPrototypeOf(value) as object | null;
+  if (prototype === null && isRawJson(value)) return value;
   if (isRowPrototype(prototype)) {
     const copy: Record<string, unknown> = { ...(value as object) };
     for (const name of Object.keys(copy)) if (typeof copy[name] === "object") copy[name] = inner(copy[name]);

@@ -1,6 +1,6 @@
 /** Decodes the values that `ValueEncoder` has encoded, and rejects any other bytes. */
 
-import { Decimal, FanfoldError, KeyMap } from "@fanfold/job";
+import { Decimal, FanfoldError, KeyMap, rawJson } from "@fanfold/job";
 import { valueDepthMax } from "../limits.js";
 import { magnitudeAt } from "./magnitudes.js";
 import { latin1Slice, ucs2Slice, utf8Slice } from "./native-text.js";
@@ -201,6 +201,8 @@ function readContainer(bytes: Buffer, head: number, depth: number): unknown {
     }
     case tag.valueRegExp:
       return readRegExp(bytes);
+    case tag.valueRawJson:
+      return readRawJson(bytes);
     case tag.valueError:
       return readError(bytes, depth);
     default:
@@ -275,6 +277,15 @@ function readRegExp(bytes: Buffer): RegExp {
   const flags = readString(bytes);
   try {
     return new RegExp(source, flags);
+  } catch {
+    throw corrupt();
+  }
+}
+
+function readRawJson(bytes: Buffer): unknown {
+  const text = readString(bytes);
+  try {
+    return rawJson(text);
   } catch {
     throw corrupt();
   }

@@ -7,12 +7,20 @@
  *
  * Supported: undefined, null, booleans, numbers (with -0 and NaN), bigints, strings (with lone surrogates),
  * dates (also invalid), ArrayBuffer, Buffer, typed arrays and DataView, arrays (holes become undefined),
- * plain and null-prototype objects (own enumerable string keys, in order), Map, Set, RegExp, Decimal, and the built-in
- * errors (class, message, cause). An object that is referenced twice is decoded as two objects. For class
+ * plain and null-prototype objects (own enumerable string keys, in order), Map, Set, RegExp, Decimal, raw JSON, and the
+ * built-in errors (class, message, cause). An object that is referenced twice is decoded as two objects. For class
  * instances, see `stored-instance.ts`. Anything else is rejected, with its path.
  */
 
-import { builtInNameOf, Decimal, FanfoldError, isErrorObject, isInstanceCopy, KeyMap } from "@fanfold/job";
+import {
+  builtInNameOf,
+  Decimal,
+  FanfoldError,
+  isErrorObject,
+  isInstanceCopy,
+  isRawJson,
+  KeyMap,
+} from "@fanfold/job";
 import { valueBytesMax, valueDepthMax } from "../limits.js";
 import { copyBytes } from "./compare-bytes.js";
 import { copyMagnitude, loadMagnitude } from "./magnitudes.js";
@@ -264,7 +272,10 @@ export class ValueEncoder {
       return;
     }
     if (prototype === null) {
-      this.#writeFields(tag.valueBareObject, value, depth);
+      if (isRawJson(value)) {
+        this.#put(tag.valueRawJson);
+        this.#writeString(value.rawJSON);
+      } else this.#writeFields(tag.valueBareObject, value, depth);
       return;
     }
     if (prototype === Date.prototype) this.#writeDate(value as Date);

@@ -35,6 +35,8 @@ export const valueKeyMap = 0x16;
 export const valueDecimal = 0x17;
 /** The fields of an object, and then a `StoredRest`. */
 export const valueInstance = 0x18;
+/** The tag of a result of `JSON.rawJSON()`. Its text follows as an encoded string. */
+export const valueRawJson = 0x19;
 /** The first byte of a group's encoded aggregator states. No encoded value begins with it. */
 export const statesMark = 0x1f;
 /** The base tag of Latin-1 strings of up to 31 characters. The string's length is added to it. */
