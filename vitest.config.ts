@@ -74,11 +74,7 @@ const builtLibrary = new RegExp(
 const networkGuard = fileURLToPath(new URL("test/isolation/network-guard.cjs", import.meta.url));
 
 const tags = [
-  {
-    name: "breadth",
-    description: "A variation of a slow test, which .ci/run leaves to .ci/all.",
-    skip: isNarrow,
-  },
+  { name: "breadth", description: "A variation of a slow test, which .ci/run leaves to .ci/all." },
   { name: "smoke", description: "A test on Spark that .ci/run includes." },
 ];
 
@@ -98,6 +94,8 @@ function testSet(name: string, include: string[], exclude: string[]): TestProjec
       server: { deps: { external: [/\/packages\/[^/]+\/dist\//, builtLibrary] } },
       isolate: name !== "unit",
       tags,
+      // The tag's own option `skip` would not do: `it.skipIf(false)` overrides it.
+      ...(isNarrow && { tagsFilter: ["!breadth"] }),
       setupFiles: [
         ...(name === "unit" ? ["test/isolation/shared-process.ts"] : []),
         "test/isolation/setup.ts",

@@ -35,6 +35,7 @@ if (process.env["FANFOLD_TEST_INNER"] === "error") {
   });
 } else if (process.env["FANFOLD_TEST_INNER"] === "breadth") {
   it("has the tag", { tags: "breadth" }, () => console.log("ran: tagged"));
+  it.skipIf(false)("has the tag and a condition", { tags: "breadth" }, () => console.log("ran: if"));
   itEach([1, 2], (n) => n === 2)("is case %i", (n) => console.log(`ran: case ${n}`));
 } else {
   it("hides the caller's variables and home from a test, and removes the test's own home", () => {
@@ -75,9 +76,9 @@ if (process.env["FANFOLD_TEST_INNER"] === "error") {
     const narrow = vitest({ FANFOLD_TEST_INNER: "breadth", FANFOLD_TEST_BREADTH: "narrow" });
     expect(narrow.status, narrow.printed).toBe(0);
     expect(narrow.printed.match(/^ran: .+/gm)).toEqual(["ran: case 1"]);
-    expect(narrow.printed).toMatch(/Skipped tests: 2\n +2 +test\/ci\/reports.test.ts/);
+    expect(narrow.printed).toMatch(/Skipped tests: 3\n +3 +test\/ci\/reports.test.ts/);
     const { printed } = vitest({ FANFOLD_TEST_INNER: "breadth", FANFOLD_TEST_BREADTH: "" });
-    expect(printed.match(/^ran: .+/gm)).toEqual(["ran: tagged", "ran: case 1", "ran: case 2"]);
+    expect(printed.match(/^ran: .+/gm)).toEqual(["ran: tagged", "ran: if", "ran: case 1", "ran: case 2"]);
   });
 
   it("has every test file in one set, and quick tests for every package", () => {
