@@ -1,6 +1,7 @@
 /** A sort that loses a worker and its leader. `FANFOLD_TEST_SORT_GB=25` makes it large; that needs about 1.6 times as much disk. */
 import { execFileSync } from "node:child_process";
-import { statSync } from "node:fs";
+import { statSync, writeFileSync } from "node:fs";
+import { homedir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { closeNetworks, Fleet } from "./fleet.js";
@@ -10,6 +11,8 @@ afterEach(closeNetworks);
 
 const gigabytes = Number(process.env["FANFOLD_TEST_SORT_GB"] ?? 0.5);
 const rows = Math.round((gigabytes * 1e9) / 500);
+/** The last stage of a small sort could end between two questions about it. */
+const job = gigabytes < 10 ? "sort-events-held.ts" : "sort-events.ts";
 
 /** Returns the first row of the last statement. */
 function duckdb(sql: string): unknown[] {
@@ -37,7 +40,7 @@ describe.skipIf(hostsProblem !== undefined || !areAllWanted)("a sort on hosts of
     const [input, out] = [join(fleet.dir, "events.csv"), join(fleet.dir, "sorted")];
     duckdb(`COPY (${events}) TO '${input}'`);
     const startMs = performance.now();
-    const submitted = fleet.submit("sort-events.ts", input, out);
+    const submitted = fleet.submit(job, input, out);
     const afterShare = async (stage: number, share: number): Promise<void> => {
       const { state } = await fleet.job(
         ({ stages }) => {
@@ -53,6 +56,7 @@ describe.skipIf(hostsProblem !== undefined || !areAllWanted)("a sort on hosts of
     fleet.process("w1").child.kill("SIGKILL");
     await afterShare(-1, 0.2);
     fleet.process(await fleet.leader()).child.kill("SIGKILL");
+    writeFileSync(join(homedir(), "release"), "");
     const { exitCode, stdout, stderr } = await submitted.finished;
     expect(exitCode, stderr).toBe(0);
     const { stages } = JSON.parse(stdout) as { stages: { tasks: number; remadeOutputs: number }[] };

@@ -3,7 +3,8 @@ import { csv, from, parquet } from "fanfold";
 
 const fields = { id: "number", at: "number", session: "string", url: "string", note: "string" } as const;
 
-export default from("events.csv", csv({ fields }))
+export const sorted = from("events.csv", csv({ fields }))
   .withFields({ letters: ({ note }) => note.length })
-  .orderBy(["at", "id"])
-  .write(parquet());
+  .orderBy(["at", "id"]);
+
+export default sorted.write(parquet());
