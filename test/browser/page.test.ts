@@ -323,7 +323,9 @@ describe.skipIf(chromiumPath === undefined)("the page", { timeout: 180_000 }, ()
     await page.close();
   });
 
-  it("runs and pauses a schedule, shows what its second run reuses, and what a draining worker waits for", async () => {
+  it("runs and pauses a schedule, shows what its second run reuses, and what a draining worker waits for", {
+    tags: "breadth",
+  }, async () => {
     const dir = tempFolder();
     const replicas = await Replicas.start(dir, 1);
     const worker = await startWorker("w1", replicas.urls, join(dir, "w1"), ["--slots", "1"]);

@@ -1,7 +1,7 @@
 /** `split-distinct` changes the steps of a pipeline, so every process must follow the client that planned the job. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, it } from "vitest";
+import { expect } from "vitest";
 import {
   FanfoldProcess,
   fanfold,
@@ -9,6 +9,7 @@ import {
   startCoordinator,
   tempFolder,
 } from "../harness/fanfold-process.js";
+import { itEach } from "../tags.js";
 
 const off = { FANFOLD_OFF: "split-distinct" };
 const on = { FANFOLD_OFF: "" };
@@ -21,11 +22,14 @@ const jobWith = (last: string) => `
     plan: ({ lines }) => ({ users: lines.total("users", countDistinct()).map((n) => ${last}) }),
   });`;
 
-it.each([
-  { client: off, others: on, options: [] },
-  { client: on, others: off, options: [] },
-  { client: off, others: on, options: ["--incremental"] },
-])(
+itEach(
+  [
+    { client: off, others: on, options: [] },
+    { client: on, others: off, options: [] },
+    { client: off, others: on, options: ["--incremental"] },
+  ],
+  ({ options }) => options.length > 0,
+)(
   "runs, replays and resumes a plan whose client had other switches: %j",
   async ({ client, others, options }) => {
     const dir = tempFolder();

@@ -21,6 +21,7 @@ import { afterEach, describe, expect, it, vi } from "vitest";
 import { temporaryFolder } from "../../packages/formats/test/files.js";
 import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { Project } from "../loading/project.js";
+import { itEach } from "../tags.js";
 
 const folder = temporaryFolder();
 let paths = 0;
@@ -95,42 +96,42 @@ async function codesOf(saved: Promise<{ readonly warningCodes?: readonly string[
 }
 
 describe.runIf(hasPython(["pyarrow", "deltalake"], "time units"))("with pyarrow", () => {
-  it.each(Object.entries(writers))(
-    "%s gets each unit as each other, with rows and without",
-    async (name, writerOf) => {
-      const [format = "", how] = name.split(" ");
-      const outputs: Written[] = [];
-      for (const given of units)
-        for (const declared of units.filter((unit) => format !== "delta" || unit !== "timestamp_ns")) {
-          const stored = format === "delta" ? "timestamp_us" : declared;
-          const unit = stored.split("_")[1] ?? "ms";
-          const [times, empty, full] = [timesOf(given), newPath(), newPath()];
-          const none = times.filter(({ id }) => id < 0);
-          const append = { ...quiet, mode: "append" } as const;
-          for (const path of [empty, full])
-            expect(
-              await codesOf(none.save(path, writerOf(declared), how === "upsert" ? append : quiet)),
-            ).toEqual([]);
-          const codes = await codesOf(times.save(full, writerOf(declared), append));
-          expect([given, declared, codes]).toEqual([
-            given,
-            declared,
-            digits[stored] < digits[given] ? ["PRECISION_LOST"] : [],
-          ]);
-          outputs.push(
-            { path: empty, format, texts: [], unit },
-            { path: full, format, texts: textsOf(given), unit },
-          );
-        }
-      for (const [index, { unit, got, wanted }] of (await compared(outputs)).entries()) {
-        const output = outputs[index]!;
-        expect(got, output.path).toEqual(wanted);
-        expect(got).toHaveLength(output.texts.length);
-        const isInFolderName = name === "parquet folders" && got.length > 0;
-        if (format !== "csv" && format !== "json" && !isInFolderName) expect(unit, how).toBe(output.unit);
+  itEach(
+    Object.entries(writers),
+    (name) => !["parquet fields", "arrow types", "csv folders", "delta upsert"].includes(name),
+  )("%s gets each unit as each other, with rows and without", async (name, writerOf) => {
+    const [format = "", how] = name.split(" ");
+    const outputs: Written[] = [];
+    for (const given of units)
+      for (const declared of units.filter((unit) => format !== "delta" || unit !== "timestamp_ns")) {
+        const stored = format === "delta" ? "timestamp_us" : declared;
+        const unit = stored.split("_")[1] ?? "ms";
+        const [times, empty, full] = [timesOf(given), newPath(), newPath()];
+        const none = times.filter(({ id }) => id < 0);
+        const append = { ...quiet, mode: "append" } as const;
+        for (const path of [empty, full])
+          expect(
+            await codesOf(none.save(path, writerOf(declared), how === "upsert" ? append : quiet)),
+          ).toEqual([]);
+        const codes = await codesOf(times.save(full, writerOf(declared), append));
+        expect([given, declared, codes]).toEqual([
+          given,
+          declared,
+          digits[stored] < digits[given] ? ["PRECISION_LOST"] : [],
+        ]);
+        outputs.push(
+          { path: empty, format, texts: [], unit },
+          { path: full, format, texts: textsOf(given), unit },
+        );
       }
-    },
-  );
+    for (const [index, { unit, got, wanted }] of (await compared(outputs)).entries()) {
+      const output = outputs[index]!;
+      expect(got, output.path).toEqual(wanted);
+      expect(got).toHaveLength(output.texts.length);
+      const isInFolderName = name === "parquet folders" && got.length > 0;
+      if (format !== "csv" && format !== "json" && !isInFolderName) expect(unit, how).toBe(output.unit);
+    }
+  });
 
   it("converts in a job, also for files of a given size and for the key of an upsert", async () => {
     const texts = Array.from(

@@ -122,10 +122,13 @@ it("runs in the REPL, which shows a chain as its steps", async () => {
   expect(printed).toContain(answer);
 });
 
-it.each([
-  ["esm", "a.mjs"],
-  ["cjs --minify", "a.cjs"],
-])("runs in a bundle of esbuild --format=%s, without node_modules", (format, name) => {
+itEach(
+  [
+    ["esm", "a.mjs"],
+    ["cjs --minify", "a.cjs"],
+  ],
+  (format) => format !== "esm",
+)("runs in a bundle of esbuild --format=%s, without node_modules", (format, name) => {
   expect(
     type(
       `node_modules/.bin/esbuild main.mjs --bundle --platform=node --format=${format} --outfile=${bare}/${name} --log-level=warning 2>&1`,

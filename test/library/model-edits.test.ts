@@ -140,7 +140,7 @@ const steps: Record<string, (rows: Rows<Row>, added: string) => Rows<Row>> = {
   },
 };
 
-itEach(models, (model) => !["Sequelize", "Mongoose", "a class"].includes(model))(
+itEach(models, (model) => model !== "Sequelize")(
   "saves what a plain loop does, or names the field: %s",
   async (_name, make, unsure) => {
     const path = join(tempFolder(), "guests.jsonl");

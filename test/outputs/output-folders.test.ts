@@ -224,7 +224,7 @@ describe.skipIf(!canMount)("a full disk", () => {
     );
   });
 
-  it("is foreseen by a script, unless its filter keeps only the start", () => {
+  it("is foreseen by a script, unless its filter keeps only the start", { tags: "breadth" }, () => {
     mkdirSync(join(dir, "small"));
     writeFileSync(
       join(dir, "sort.mjs"),

@@ -61,7 +61,9 @@ it("a sort with one frequent key fetches its rows about once", async () => {
   expect(await from(`${out}/result`).toArray()).toEqual(sorted);
 });
 
-it("so does a join, also if a side is not the first shuffle of its segments", async () => {
+it("so does a join, also if a side is not the first shuffle of its segments", {
+  tags: "breadth",
+}, async () => {
   vi.stubEnv("FANFOLD_OFF", "broadcast-join,filter-join");
   const { out, fetched, pieces } = await run(`{
     first: owners.select("owner").distinct(),

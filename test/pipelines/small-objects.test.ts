@@ -5,6 +5,7 @@ import { LocalCluster, runJob } from "fanfold";
 import { afterAll, afterEach, beforeAll, expect, it, vi } from "vitest";
 import { countsByKind, SimulatedS3 } from "../../scripts/s3/simulated-s3.js";
 import { tempFolder } from "../harness/fanfold-process.js";
+import { itEach } from "../tags.js";
 
 const files = 48;
 const rowsOf = (file: number) =>
@@ -64,21 +65,27 @@ const exact =
 const job = (rest: string): string =>
   `f.defineJob({ name: "shops", input: f.jsonLines(), map: (row, emit) => emit(row.shop, row.price), ${rest} })`;
 
-it.each([
-  [`sales.groupBy("shop", { ${exact} })`, 2],
-  ["sales.filter((row) => row.price > 0.2).limit(17)", 2],
-  ['sales.orderBy("price")', 2],
-  ['sales.orderBy("-price").limit(30)', 2],
-  ['sales.select("shop", "price").distinct()', 2],
-  ['sales.distinctOn("shop")', 2],
-  ['sales.window({ by: "shop", order: "price" }, { before: f.lag("id") })', 2],
-  ['sales.joinOn(sales.groupBy("shop", { n: f.count() }), "shop").groupBy("n", { ids: f.collect("id") })', 2],
-  [job("reduce: (shop, prices, emit) => emit(shop, [...prices])"), 2],
+itEach(
   [
-    'sales.map((row) => ({ key: createHash("md5").update(String(row.id)).digest("hex")[0] })).groupBy("key", { n: f.count() })',
-    16,
+    [`sales.groupBy("shop", { ${exact} })`, 2],
+    ["sales.filter((row) => row.price > 0.2).limit(17)", 2],
+    ['sales.orderBy("price")', 2],
+    ['sales.orderBy("-price").limit(30)', 2],
+    ['sales.select("shop", "price").distinct()', 2],
+    ['sales.distinctOn("shop")', 2],
+    ['sales.window({ by: "shop", order: "price" }, { before: f.lag("id") })', 2],
+    [
+      'sales.joinOn(sales.groupBy("shop", { n: f.count() }), "shop").groupBy("n", { ids: f.collect("id") })',
+      2,
+    ],
+    [job("reduce: (shop, prices, emit) => emit(shop, [...prices])"), 2],
+    [
+      'sales.map((row) => ({ key: createHash("md5").update(String(row.id)).digest("hex")[0] })).groupBy("key", { n: f.count() })',
+      16,
+    ],
   ],
-])("gives the same rows in the same order for %s, in %i tasks", async (definition, tasks) => {
+  (definition) => !/^sales\.(groupBy|filter|map)/.test(definition),
+)("gives the same rows in the same order for %s, in %i tasks", async (definition, tasks) => {
   const grouped = await run(definition);
   vi.stubEnv("FANFOLD_OFF", "group-objects");
   const apart = await run(definition);
@@ -87,16 +94,19 @@ it.each([
   expect(grouped.text).not.toBe("");
 });
 
-it.each([
-  "sales.filter((row) => row.price > 0.2)",
-  'sales.groupBy("shop", { spread: f.stddev("price") })',
-  'sales.sample(0.5, 1).groupBy("shop", { n: f.count() })',
-  'sales.map((row, _, { task }) => ({ task: task.index })).groupBy("task", { n: f.count() })',
-  'sales.orderBy("price").sample(0.5, 1).groupBy("shop", { n: f.count() })',
-  'sales.orderBy("price").total("spread", f.stddev("price"))',
-  '((line) => sales.map(() => ({ line: ++line })))(0).groupBy("line", { n: f.count() })',
-  job("combine: (shop, prices) => [...prices].length, reduce: f.sum()"),
-])("keeps a task for each file for %s", async (definition) => {
+itEach(
+  [
+    "sales.filter((row) => row.price > 0.2)",
+    'sales.groupBy("shop", { spread: f.stddev("price") })',
+    'sales.sample(0.5, 1).groupBy("shop", { n: f.count() })',
+    'sales.map((row, _, { task }) => ({ task: task.index })).groupBy("task", { n: f.count() })',
+    'sales.orderBy("price").sample(0.5, 1).groupBy("shop", { n: f.count() })',
+    'sales.orderBy("price").total("spread", f.stddev("price"))',
+    '((line) => sales.map(() => ({ line: ++line })))(0).groupBy("line", { n: f.count() })',
+    job("combine: (shop, prices) => [...prices].length, reduce: f.sum()"),
+  ],
+  (definition) => !/^sales\.(groupBy|filter|map)/.test(definition),
+)("keeps a task for each file for %s", async (definition) => {
   expect((await run(definition)).tasks).toBe(files);
 });
 

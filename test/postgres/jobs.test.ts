@@ -107,7 +107,9 @@ describe.skipIf(!hasPostgres).each([
     ["after-commit", ["worker", "leader", "server"]],
   ] as const;
   const isBreadth = (moment: string, victims: readonly string[]): boolean =>
-    isDefault ? !victims.includes("leader") || moment === "before-commit" : moment !== "after-prepare";
+    isDefault
+      ? !victims.includes("leader") || moment.endsWith("-prepare") || moment === "before-commit"
+      : moment !== "after-prepare";
 
   itEach(kills, isBreadth)("writes each row once when at %s the %j are killed", async (moment, victims) => {
     const { replicas, run, worker } = await heldAt(

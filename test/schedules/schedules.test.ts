@@ -98,7 +98,9 @@ it("appends each due time once, though the leader is killed, and until it is pau
   });
 });
 
-it("stays right when the small side of a join has grown, and when a filter depends on the due time", async () => {
+it("stays right when the small side of a join has grown, and when a filter depends on the due time", {
+  tags: "breadth",
+}, async () => {
   writeFileSync(
     at("join.ts"),
     `import { csv, definePipeline, sum } from "fanfold";
@@ -240,7 +242,9 @@ it("posts a missed deadline until the endpoint accepts it, across a restart, and
   expect((await second.finished).stderr).not.toContain("hook-credential");
 });
 
-it("follows a load, changes one secret, and tells of skipped files, a stopped schedule and a failed run's log", async () => {
+it("follows a load, changes one secret, and tells of skipped files, a stopped schedule and a failed run's log", {
+  tags: "breadth",
+}, async () => {
   const posts: unknown[] = [];
   const server = createServer(async (request, response) =>
     response.end(String(posts.push(await json(request)))),

@@ -63,7 +63,9 @@ describe("fanfold sim", () => {
     expect(both.stderr).toContain("--no-faults cannot be used");
   });
 
-  it("refuses code that ends its process when nothing fails, naming the record and the author's line", async () => {
+  it("refuses code that ends its process when nothing fails, naming the record and the author's line", {
+    tags: "breadth",
+  }, async () => {
     writeFileSync(input, "one\ndie\n");
     const { exitCode, stderr } = await fanfold(["sim", join(jobs, "poison.ts"), input, "--quiet"]);
     expect(stderr).toMatch(

@@ -305,7 +305,7 @@ describe("a job whose workers all die in its reduce stage", () => {
 });
 
 describe("a worker that is frozen for longer than its lease, and comes back", () => {
-  it("finds its work done by others, and changes nothing", async () => {
+  it("finds its work done by others, and changes nothing", { tags: "breadth" }, async () => {
     writeFileSync(input, Array.from({ length: 60 }, (_, n) => `w${n % 3} ${n}\n`).join(""));
     const zombie = await startWorker("w1", url, join(dir, "w1"), ["--slots", "1"]);
     const submitted = submitting("limping.ts", out, ["--split-size", "100"]);

@@ -393,7 +393,9 @@ it("skips a record that shows no progress for the stall timeout", { tags: "bread
   expect([JSON.parse(skipped!), counts]).toMatchObject([{ code: "TASK_STALLED", offset: 4 }, "one\t1\n"]);
 });
 
-it("skips the rounds after the end of a loop, and reads the last one that ran", async () => {
+it("skips the rounds after the end of a loop, and reads the last one that ran", {
+  tags: "breadth",
+}, async () => {
   const job = jobFile(
     "halving",
     `import { definePipeline, sum, textLines } from "fanfold";

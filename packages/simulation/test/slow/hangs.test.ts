@@ -52,7 +52,7 @@ itEach<Partial<SimulationOptions>>(
 
 itEach(
   [1, 2, 4].flatMap((workers) => [true, false].map((backups) => ({ workers, backups }))),
-  ({ workers }) => workers !== 2,
+  ({ workers, backups }) => workers !== 2 || !backups,
 )("jobs finish on storage that is slow for all workers: %j", async (options) => {
   const { failure, repeats, trace } = await (await prepared({ hangs: "slow", ...options })).run(1, true);
   expect(quarantinesIn(trace)).toEqual([]);

@@ -107,4 +107,8 @@ test.each<Scenario>([
   ["without a key", "AWS", "fails on a cluster", "the next day"],
 ])("a day %s on %s %s, and then comes %s", stopAtEachCall);
 
-test.each(sampled(scenarios, 13))("further: a day %s on %s %s, and then comes %s", stopAtEachCall);
+test.each(sampled(scenarios, 13))(
+  "further: a day %s on %s %s, and then comes %s",
+  { tags: "breadth" },
+  stopAtEachCall,
+);
