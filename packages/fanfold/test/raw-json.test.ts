@@ -2,7 +2,8 @@
 import { PassThrough } from "node:stream";
 import { text } from "node:stream/consumers";
 import { expect, it } from "vitest";
-import { first, from, jsonLines } from "../src/index.js";
+import { definePipeline, first, from, jsonLines } from "../src/index.js";
+import { testJob } from "../src/testing/index.js";
 
 const { rawJSON } = JSON as unknown as { rawJSON(text: string): object };
 
@@ -45,4 +46,48 @@ it("keeps its text in both branches, if one changes its rows", async () => {
 it("keeps its text beside a value that JSON.stringify does not write", async () => {
   const withDate = (key: { n: number }) => ({ ...rowOf(key), at: new Date(0) });
   expect(await saved(from(keys).map(withDate))).toEqual(linesOf(keys.map(withDate)));
+  expect(await saved(from(keys).map((key) => ({ ...rowOf(key), big: 7n })))).toEqual(
+    linesOf(keys.map((key) => ({ ...rowOf(key), big: "7" }))),
+  );
+});
+
+it("keeps its text through the shuffles of a job", async () => {
+  const job = definePipeline({
+    name: "raw",
+    inputs: { keys: jsonLines<{ n: number }>() },
+    plan: (inputs) => ({
+      out: inputs.keys
+        .map(rowOf)
+        .mapAsync("same", async (row) => row)
+        .orderBy("n"),
+    }),
+  });
+  const { outputs } = await testJob(job, { records: { keys } });
+  expect(linesOf(outputs.out)).toEqual(linesOf(keys.map(rowOf)));
+});
+
+// Caches and services remember these keys. They are the ones that 0.9.0 gives.
+it.each([
+  ["a row", {}, "0ae3e1a7681ab7522d6378ad1eb63ac6"],
+  [
+    "cache.key",
+    { cache: { version: "1", key: ({ id }: { id: object }) => id } },
+    "c03181108942cd20c2673f64fd0d4c76",
+  ],
+])("keeps the idempotency key of %s that holds one", async (_, options, key) => {
+  const job = definePipeline({
+    name: "raw",
+    inputs: { keys: jsonLines<{ n: number }>() },
+    plan: (inputs) => ({
+      out: inputs.keys
+        .map(({ n }) => ({ n, id: rawJSON("12345678901234567891") }))
+        .mapAsync(
+          "ask",
+          async (row, { idempotencyKey }) => [JSON.stringify(row.id), idempotencyKey],
+          options,
+        ),
+    }),
+  });
+  const { outputs } = await testJob(job, { records: { keys: [{ n: 1 }] } });
+  expect(outputs.out).toEqual([["12345678901234567891", key]]);
 });

@@ -51,6 +51,7 @@ export {
   valueInstance,
   valueNull,
   valueObject,
+  valueRawJson,
   valueShortString,
   valueUndefined,
   valueUtf8,

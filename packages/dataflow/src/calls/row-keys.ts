@@ -1,7 +1,7 @@
 /** The keys under which the results for rows are cached. */
 import { instancePartsOf, isInstanceCopy } from "@fanfold/job";
 import { fieldsReadBy, type StepOf } from "@fanfold/planner";
-import { bufferClass, decodeValue, encodeForHash, valueInstance } from "@fanfold/records";
+import { bufferClass, decodeValue, encodeForHash, valueInstance, valueRawJson } from "@fanfold/records";
 import { digestOf, digestOfKey } from "./call-keys.js";
 
 /** Whether the function gets nothing from an instance copy that is not in its own fields, which are then its key. */
@@ -17,7 +17,9 @@ export function digestOfRow(step: StepOf<"mapAsync">, row: unknown, bytes: Uint8
   if (key !== undefined) return digestOfKey(key(row), name);
   if (version !== undefined && isInstanceCopy(row) && needsOnlyFields(step, row))
     return digestOf(encodeForHash({ ...row }));
-  return digestOf(bytes.includes(bufferClass) || bytes.includes(valueInstance) ? encodeForHash(row) : bytes);
+  const mayDiffer =
+    bytes.includes(bufferClass) || bytes.includes(valueInstance) || bytes.includes(valueRawJson);
+  return digestOf(mayDiffer ? encodeForHash(row) : bytes);
 }
 
 /**

@@ -43,8 +43,8 @@ export function encodeValue(value: unknown): Uint8Array {
 }
 
 /**
- * Encodes a value for hashing, with a `Buffer` treated as a plain `Uint8Array`. Stored hashes depend on these
- * bytes. They are valid until the next call.
+ * Encodes a value for hashing, with a `Buffer` treated as a plain `Uint8Array`, and raw JSON as an object without
+ * a prototype. Stored hashes depend on these bytes. They are valid until the next call.
  */
 export function encodeForHash(value: unknown): Uint8Array {
   const length = hashed.encode(value);

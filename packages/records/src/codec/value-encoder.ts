@@ -56,7 +56,7 @@ export class ValueEncoder {
   readonly #bufferClass: number;
   #takesInstances = true;
 
-  /** @param bufferClass 0 encodes for a hash, in which a `Buffer` is a plain `Uint8Array` */
+  /** @param bufferClass 0 encodes for a hash, in which a `Buffer` is a plain `Uint8Array`, and raw JSON a bare object */
   constructor(bufferClass: number = tag.bufferClass) {
     this.#bufferClass = bufferClass;
   }
@@ -272,7 +272,7 @@ export class ValueEncoder {
       return;
     }
     if (prototype === null) {
-      if (isRawJson(value)) {
+      if (this.#bufferClass !== 0 && isRawJson(value)) {
         this.#put(tag.valueRawJson);
         this.#writeString(value.rawJSON);
       } else this.#writeFields(tag.valueBareObject, value, depth);
