@@ -71,6 +71,11 @@ const traps = [
     '.filter(({ day }) => +day === +new Date("2024-03-04"))',
   ],
   ["ARGUMENT_MISREAD", ".filter((row, index) => index > 0)", ".filter((row, side) => row.Age > 0 && side)"],
+  [
+    "ARGUMENT_MISREAD",
+    '.mapAsync("ask", (row, index) => ({ age: row.Age, id: index + 1, text: index.toString() }))',
+    '.mapAsync("ask", (row, { idempotencyKey, resource }) => ({ age: row.Age * resource, id: idempotencyKey }), { open: () => 2 })',
+  ],
 ] as const;
 
 let cluster: fanfold.LocalCluster;

@@ -28,7 +28,7 @@ export interface FieldUses {
   /** The fields that it reads from the row, or from a copy that has no other source for them. */
   readonly reads: ReadonlySet<string>;
   readonly uses: readonly FieldUse[];
-  /** Whether it computes with its second argument, or returns it in a field. */
+  /** Whether it computes with its second argument, or returns it in a field, and reads no member that a number lacks. */
   readonly countsSecond: boolean;
   /** The row after the call. */
   readonly row: Origins;

@@ -81,6 +81,7 @@ interface Notes {
   isLiteral(thing: Thing): boolean;
   hasRow(thing: Thing): boolean;
   addCopy(thing: Thing): boolean;
+  member(of: Thing, name: string): void;
   field(name: string, isSoleSource: boolean): Thing;
   operate(operator: string, a: Value, b: Value): void;
 }
@@ -168,6 +169,7 @@ export class Heap {
     }
     if (thing.is("list") && (name === "length" || name === "size")) return [];
     if (name !== undefined && thing === this.notes?.right) return [this.notes.field(rightField(name), true)];
+    if (name !== undefined) this.notes?.member(thing, name);
     const found = [...thing.fields].flatMap(([key, cell]) =>
       name === undefined || key === undefined || key === name ? [...cell] : [],
     );

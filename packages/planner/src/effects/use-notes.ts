@@ -28,6 +28,8 @@ export class UseNotes {
   #uses: FieldUse[] = [];
   #reads = new Set<string>();
   #countsSecond = false;
+  /** A member of the second argument stands for that argument too, so a use of one would count as a use of the other. */
+  #isSecondObject = false;
 
   constructor(row: Thing) {
     this.#row = row;
@@ -58,6 +60,10 @@ export class UseNotes {
   /** Returns whether that is news. */
   addCopy(thing: Thing): boolean {
     return this.#copies.size < this.#copies.add(thing).size;
+  }
+
+  member(of: Thing, name: string): void {
+    if (of === this.second && !(name in Number.prototype)) this.#isSecondObject = true;
   }
 
   field(name: string, isSoleSource: boolean): Thing {
@@ -179,7 +185,7 @@ export class UseNotes {
     return {
       reads: this.#reads,
       uses: this.#uses,
-      countsSecond: this.#countsSecond || returnsSecond,
+      countsSecond: (this.#countsSecond || returnsSecond) && !this.#isSecondObject,
       row: { ...row, isComplete: row.isComplete && !heap.hasRowEscaped },
       result: isKnown ? this.#originsOf(objects) : undefined,
     };
