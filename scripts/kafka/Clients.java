@@ -47,10 +47,11 @@ public class Clients {
         awaitPartitions(topic, made.numPartitions());
       }
       case "delete" -> {
-        admin.deleteTopics(List.of(topic)).all().get();
-        while (admin.listTopics().names().get().contains(topic)) Thread.sleep(20);
+        // An open producer would ask for the topic's metadata, which makes the broker create it again.
         for (var each : producers.values()) each.close();
         producers.clear();
+        admin.deleteTopics(List.of(topic)).all().get();
+        while (admin.listTopics().names().get().contains(topic)) Thread.sleep(20);
       }
       case "grow" -> {
         int count = request.get("partitions").asInt();
