@@ -16,7 +16,7 @@ const rowOf = ({ n }: { n: number }) => ({
 });
 const keys = [{ n: 1 }, { n: 2 }];
 const rows = () => from(keys).map(rowOf);
-const linesOf = (all: object[]): string[] => all.map((row) => JSON.stringify(row));
+const linesOf = (all: readonly object[]): string[] => all.map((row) => JSON.stringify(row));
 
 async function saved(chain: { save(stream: PassThrough, writer: never): Promise<unknown> }) {
   const stream = new PassThrough();
