@@ -199,6 +199,10 @@ const knowsStores: ReadonlySet<string> = new Set([
   "packages/reuse/src/journals/journal-places.ts",
 ]);
 
+/** A call of `copy` with arguments, except on the engine's two objects that are no buffers. */
+const bufferCopy = /(?<!\bruns|#copier)\.copy\((?!\))/;
+const safeCopy = "packages/records/src/codec/small-buffers.ts";
+
 /** Shells that a simulation runs whole: they have the time and the network from their surroundings. */
 const simulated: ReadonlySet<string> = new Set(["coordinator", "worker"]);
 /** Real processes, and what an executor has around it when it is one. */
@@ -237,6 +241,8 @@ for (const file of trackedFiles()) {
   breaches.push(...formatBreaches(file, withoutComments(text)));
   if (packageName !== "stores" && !knowsStores.has(file) && /\bisInStore\b/.test(withoutComments(text)))
     breaches.push(`${file}: may not ask whether a path is on a disk or in a store; use \`Files\``);
+  if (engine.includes(packageName) && file !== safeCopy && bufferCopy.test(withoutComments(text)))
+    breaches.push(`${file}: \`Buffer#copy\` can crash Node 26; use \`copyBuffer\``);
   if (pure.has(packageName)) checkPurity(file, text);
   if (
     (simulated.has(packageName) || /^packages\/reuse\/src\/(tasks|tracking)\//.test(file)) &&

@@ -1,7 +1,7 @@
 /** Temporary files that divide encoded values by their hash. Equal values are in one file, so each file can be counted on its own. */
 import { appendFileSync, closeSync, mkdtempSync, openSync, readSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { ValueEncoder } from "@fanfold/records";
+import { copyBuffer, ValueEncoder } from "@fanfold/records";
 import { writeError } from "../segment/disk-error.js";
 import { onDisk } from "../segment/work-area.js";
 
@@ -53,7 +53,7 @@ export class HashedFiles {
   #write(file: number): void {
     const chunk = this.#chunks[file]!;
     const framed = Buffer.allocUnsafe(lengthBytes + chunk.length);
-    chunk.bytes.copy(framed, framed.writeUInt32LE(chunk.length), 0, chunk.length);
+    copyBuffer(chunk.bytes, framed, framed.writeUInt32LE(chunk.length), 0, chunk.length);
     chunk.length = 0;
     try {
       appendFileSync(join(this.dir, String(file)), framed);

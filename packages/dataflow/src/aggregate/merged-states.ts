@@ -4,7 +4,7 @@
  */
 
 import type { Kernel } from "@fanfold/records";
-import { decodeKeyAt, ValueEncoder } from "@fanfold/records";
+import { copyBuffer, decodeKeyAt, ValueEncoder } from "@fanfold/records";
 import { looseBytes } from "../segment/block-gatherer.js";
 import { lengthMask, type PlaceSource, placesMax, placeWords } from "../segment/places-stream.js";
 import { thrownByUser } from "../user-error.js";
@@ -91,8 +91,8 @@ export class MergedStates implements PlaceSource {
     const bytes = key.length + encoder.length + looseBytes;
     if (bytes > this.#room.bytes) this.#room = { at: kernel.allocate(2 * bytes), bytes: 2 * bytes };
     const { at } = this.#room;
-    key.copy(kernel.bytes, at);
-    encoder.bytes.copy(kernel.bytes, at + key.length, 0, encoder.length);
+    copyBuffer(key, kernel.bytes, at);
+    copyBuffer(encoder.bytes, kernel.bytes, at + key.length, 0, encoder.length);
     kernel.words(this.placesAt, placeWords).set([at, key.length, at + key.length, encoder.length]);
   }
 }

@@ -6,7 +6,7 @@
 import { FanfoldError, type Key, type PartitionFunction } from "@fanfold/job";
 import { keyHash, partitionOfHash } from "@fanfold/placement";
 import type { Kernel, Partitioner } from "@fanfold/records";
-import { asBuffer, compareBytes, KeyEncoder } from "@fanfold/records";
+import { asBuffer, compareBytes, copyBuffer, KeyEncoder } from "@fanfold/records";
 import type { Shuffle } from "../shuffle-spec.js";
 import { thrownWithinEmit } from "../user-error.js";
 import type { GroupBy } from "./group-stream.js";
@@ -114,9 +114,9 @@ function putBoundaries(kernel: Kernel, boundaries: readonly Buffer[]): number {
   const { bytes } = kernel;
   let key = at + 16 * count;
   for (const [index, boundary] of boundaries.entries()) {
-    boundary.copy(bytes, key);
+    copyBuffer(boundary, bytes, key);
     const prefix = Buffer.alloc(prefixBytes);
-    boundary.copy(prefix);
+    copyBuffer(boundary, prefix);
     bytes.writeBigUInt64LE(prefix.readBigUInt64BE(), at + 8 * index);
     bytes.writeUInt32LE(key, at + 8 * (count + index));
     bytes.writeUInt32LE(boundary.length, at + 8 * (count + index) + 4);

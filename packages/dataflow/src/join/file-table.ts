@@ -1,6 +1,6 @@
 /** A join table on disk, for rows that do not fit in memory. */
 import { closeSync, openSync, readSync, writeSync } from "node:fs";
-import { bytesHash, decodeValueAt, KeyEncoder } from "@fanfold/records";
+import { bytesHash, copyBuffer, decodeValueAt, KeyEncoder } from "@fanfold/records";
 import { writeError } from "../segment/disk-error.js";
 import type { RecordView } from "../segment/record-view.js";
 import type { JoinTable } from "./join-table.js";
@@ -50,8 +50,8 @@ export class FileTable implements JoinTable {
     const bucket = bytesHash(bytes, keyStart, keyEnd) % this.#firsts.length;
     const record = Buffer.allocUnsafe(headBytes + keyEnd - keyStart + valueEnd - valueStart);
     record.writeDoubleLE(-1, 0);
-    record.writeUInt32LE(bytes.copy(record, headBytes, keyStart, keyEnd), 8);
-    record.writeUInt32LE(bytes.copy(record, headBytes + keyEnd - keyStart, valueStart, valueEnd), 12);
+    record.writeUInt32LE(copyBuffer(bytes, record, headBytes, keyStart, keyEnd), 8);
+    record.writeUInt32LE(copyBuffer(bytes, record, headBytes + keyEnd - keyStart, valueStart, valueEnd), 12);
     if (this.#lasts[bucket]! < 0) this.#firsts[bucket] = this.#end;
     else this.#link(this.#lasts[bucket]!, this.#end);
     this.#lasts[bucket] = this.#end;

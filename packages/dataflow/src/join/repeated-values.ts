@@ -4,7 +4,7 @@
  * memory.
  */
 import { closeSync, openSync, readSync, rmSync } from "node:fs";
-import { decodeValueAt } from "@fanfold/records";
+import { copyBuffer, decodeValueAt } from "@fanfold/records";
 import type { GroupStream } from "../group/group-stream.js";
 import { readError } from "../segment/disk-error.js";
 import { FileOutput } from "../segment/file-output.js";
@@ -87,7 +87,7 @@ export class RepeatedValues {
       const need = (bytes: number): void => {
         if (end - at >= bytes) return;
         const next = bytes > window.length ? Buffer.allocUnsafe(2 * bytes) : window;
-        window.copy(next, 0, at, end);
+        copyBuffer(window, next, 0, at, end);
         [window, end, at] = [next, end - at, 0];
         while (end < bytes) {
           const read = readSync(file, window, end, window.length - end, position);

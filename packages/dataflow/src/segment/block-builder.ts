@@ -1,5 +1,5 @@
 /** Gathers records into the columns of one block's payload. Its buffers are reused from block to block. */
-import { blockBytes, copyBytes } from "@fanfold/records";
+import { blockBytes, copyBuffer, copyBytes } from "@fanfold/records";
 import { payloadHeadBytes, widthOf } from "./segment-format.js";
 
 const recordsAtFirst = 4096;
@@ -105,7 +105,7 @@ const nothing: Buffer = Buffer.alloc(0);
 
 function grow(buffer: Buffer, used: number, more: number): Buffer {
   const grown = Buffer.allocUnsafeSlow(Math.max(used + more, buffer.length * 2, blockBytes));
-  buffer.copy(grown, 0, 0, used);
+  copyBuffer(buffer, grown, 0, 0, used);
   return grown;
 }
 

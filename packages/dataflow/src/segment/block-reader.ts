@@ -8,7 +8,7 @@
 
 import { closeSync, openSync, readSync } from "node:fs";
 import type { GrowingMemory } from "@fanfold/records";
-import { copyBytes, decompressLz4, returnBytes, takeBuffer } from "@fanfold/records";
+import { copyBuffer, copyBytes, decompressLz4, returnBytes, takeBuffer } from "@fanfold/records";
 import { looseBytes } from "./block-gatherer.js";
 import { checksumOf } from "./checksum.js";
 import { corruptSegment, readError } from "./disk-error.js";
@@ -237,7 +237,7 @@ export class BlockReader {
   #read(from: number, into: Buffer, at: number, wanted: number): number {
     const { cached } = this.#slice;
     if (cached !== undefined)
-      return cached.bytes.copy(into, at, from - cached.start, from - cached.start + wanted);
+      return copyBuffer(cached.bytes, into, at, from - cached.start, from - cached.start + wanted);
     try {
       const file = this.#file ?? openSync(this.#slice.path, "r");
       this.#file = file;
@@ -295,7 +295,7 @@ export class Room {
     if (kept > 0) {
       // If the memory has moved while growing, copy from its new location, which has the same content.
       const source = this.#memory?.bytes ?? bytes;
-      source.copy(this.bytes, this.at, at + from, at + from + kept);
+      copyBuffer(source, this.bytes, this.at, at + from, at + from + kept);
     }
     if (before !== this.#own && before !== nothing) returnBytes(before);
     return this.at;

@@ -5,6 +5,7 @@
 
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { crc32 } from "node:zlib";
+import { copyBuffer } from "@fanfold/records";
 import type { SegmentSlice } from "./block-reader.js";
 import { corruptSegment, readError } from "./disk-error.js";
 import { digestBytes, indexEntryBytes, trailerBytes, trailerMagic } from "./segment-format.js";
@@ -49,7 +50,7 @@ export function segmentFooter({ ends, records, dataBytes, digest }: SegmentConte
   }
   footer.writeDoubleLE(dataBytes, indexBytes);
   footer.writeUInt32LE(ends.length, indexBytes + 8);
-  digest.copy(footer, indexBytes + 12);
+  copyBuffer(digest, footer, indexBytes + 12);
   footer.writeUInt32LE(crc32(footer.subarray(0, indexBytes + 44)), indexBytes + 44);
   footer.writeUInt32LE(trailerMagic, indexBytes + 48);
   return footer;

@@ -11,6 +11,7 @@
 import type { FixedBlock, ValueEncoder } from "@fanfold/records";
 import {
   bufferRecordsMax,
+  copyBuffer,
   copyBytes,
   type GrowingMemory,
   Kernel,
@@ -277,7 +278,7 @@ export class RecordBuffer {
     const headBytesMax = looseBytes;
     this.#inputAt ??= kernel.allocate(inputBytesMax + looseBytes + headBytesMax);
     const headAt = this.#inputAt + inputBytesMax + looseBytes;
-    head.copy(kernel.bytes, headAt);
+    copyBuffer(head, kernel.bytes, headAt);
     copyBytes(kernel.bytes, this.#inputAt, bytes, first * size, (first + taken) * size);
     const { calls } = kernel;
     calls.useRows(this.#arenaAt, this.#rowsAt);

@@ -9,6 +9,7 @@
 
 import type { Kernel } from "@fanfold/records";
 import {
+  copyBuffer,
   copyBytes,
   type NumericFold,
   type NumericTable,
@@ -138,7 +139,7 @@ export class ShortKeys {
     const encoded = count - strings.count;
     const numbers = new Float64Array(bytes.buffer, bytes.byteOffset + this.#numbersAt, count);
     copyBytes(bytes, this.#keysAt, this.#keys, 0, this.#used);
-    this.#lengths.copy(bytes, this.#lengthsAt, 0, encoded);
+    copyBuffer(this.#lengths, bytes, this.#lengthsAt, 0, encoded);
     numbers.set(this.#numbers.subarray(0, encoded));
     numbers.set(strings.numbers.subarray(0, strings.count), encoded);
     strings.encodeTo(this.#keysAt + this.#used, this.#lengthsAt + encoded);

@@ -1,5 +1,6 @@
 /** Presents a member of an archive as an input file. Its beginning is held in memory, and the rest is a stream. */
 import type { InputRange } from "@fanfold/job";
+import { copyBuffer } from "@fanfold/records";
 import type { ByteReader, InputFile } from "@fanfold/stores";
 import { unsupported } from "../file-errors.js";
 
@@ -31,7 +32,8 @@ export class MemberFile implements InputFile {
   read(target: Buffer, at: number, length: number): number | Promise<number> {
     if (this.#position >= this.range.fileBytes) return 0;
     if (this.#position < this.#held.length) {
-      const count = this.#held.copy(
+      const count = copyBuffer(
+        this.#held,
         target,
         at,
         this.#position,

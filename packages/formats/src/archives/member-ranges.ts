@@ -1,5 +1,6 @@
 /** Presents the members of a zip archive as files that can be opened one by one, so that they can be inspected like any other. */
 import type { ArchiveSpec, InputRange } from "@fanfold/job";
+import { copyBuffer } from "@fanfold/records";
 import { type InputFile, openFile, recordBytesMax } from "@fanfold/stores";
 import { unsupported } from "../file-errors.js";
 import { type OpenableRange, openRange } from "../open-input.js";
@@ -64,7 +65,7 @@ async function openMember(archive: InputRange, entry: ZipEntry, range: InputRang
         held = Buffer.concat([held], Math.min(Math.max(end, 2 * filled), range.fileBytes));
         await fill(content, held.subarray(filled));
       }
-      const count = held.copy(target, at, position, end);
+      const count = copyBuffer(held, target, at, position, end);
       [position, bytesRead] = [end, bytesRead + count];
       return count;
     },

@@ -3,6 +3,7 @@ import { isUtf8 } from "node:buffer";
 import { pipeline } from "node:stream";
 import { crc32, createInflateRaw, inflateRawSync } from "node:zlib";
 import { type ArchiveSpec, FanfoldError } from "@fanfold/job";
+import { copyBuffer } from "@fanfold/records";
 import { type ByteReader, bytesAt, HeldBytes, type InputFile, openFile } from "@fanfold/stores";
 import type { Entry, ZipFile } from "yauzl";
 import { unsupported } from "../file-errors.js";
@@ -123,7 +124,7 @@ function readerOf(file: InputFile): (...given: [Buffer, number, number, number, 
   const read = async (target: Buffer, position: number): Promise<number> => {
     if (position < held.start || position + target.length > held.start + held.bytes.length)
       held = { start: position, bytes: await bytesAt(file, position, Math.max(chunkBytes, target.length)) };
-    return held.bytes.copy(target, 0, position - held.start);
+    return copyBuffer(held.bytes, target, 0, position - held.start);
   };
   return (...[target, at, length, position, done]) =>
     void read(target.subarray(at, at + length), position)

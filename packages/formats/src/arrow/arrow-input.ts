@@ -3,6 +3,7 @@
  * compressed file sequentially.
  */
 import type { InputRange } from "@fanfold/job";
+import { copyBuffer } from "@fanfold/records";
 import {
   type ByteReader,
   bytesAt,
@@ -187,7 +188,7 @@ async function nextMessage(bytes: ByteReader, path: string): Promise<Message | "
 /** Returns `start` followed by the next `count` bytes of the input. */
 async function extended(start: Buffer, count: number, bytes: ByteReader): Promise<Buffer> {
   const all = Buffer.allocUnsafeSlow(start.length + count);
-  if ((await fill(bytes, all.subarray(start.copy(all)))) < count) throw cutOff();
+  if ((await fill(bytes, all.subarray(copyBuffer(start, all)))) < count) throw cutOff();
   return all;
 }
 

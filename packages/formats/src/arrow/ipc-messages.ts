@@ -4,6 +4,7 @@
  * Flechette reads and writes only whole files in memory. To keep memory bounded, Fanfold cuts a file into its messages and hands
  * Flechette a few at a time. A stream is a schema, then dictionaries and record batches. A file is a stream with a footer that lists them.
  */
+import { offHeap } from "@fanfold/records";
 import { FlatTable } from "./flat-table.js";
 
 const magic = "ARROW1";
@@ -166,7 +167,7 @@ export function fileEnd(schema: Buffer, batches: readonly Block[]): Buffer {
     block.writeUInt32LE(headBytes, 8);
     block.writeBigUInt64LE(BigInt(bodyBytes), 16);
   }
-  const tail = Buffer.alloc(fileTailBytes);
+  const tail = offHeap(Buffer.alloc(fileTailBytes));
   tail.write(magic, tail.writeUInt32LE(head.length + metadata.length));
   return Buffer.concat([head, metadata, tail]);
 }

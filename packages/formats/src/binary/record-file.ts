@@ -7,7 +7,7 @@
  */
 import { closeSync, fstatSync, readSync } from "node:fs";
 import { FanfoldError, isErrorObject } from "@fanfold/job";
-import { decodeValueAt, encodeValue, type RecordSink, type SinkSummary } from "@fanfold/records";
+import { copyBuffer, decodeValueAt, encodeValue, type RecordSink, type SinkSummary } from "@fanfold/records";
 import { inputError, OutputFile, openInput } from "@fanfold/stores";
 
 const magic = Buffer.from("FFPAIRS1");
@@ -177,7 +177,7 @@ class RecordFileReader {
     // Check before allocating, because a damaged length may be any number.
     if (rest.length + this.#size - this.#position < length) throw this.corrupt("it ends too early");
     const next = Buffer.allocUnsafeSlow(Math.max(length, chunkBytes));
-    let filled = rest.copy(next);
+    let filled = copyBuffer(rest, next);
     try {
       while (filled < length) {
         const count = readSync(this.#descriptor, next, filled, next.length - filled, this.#position);

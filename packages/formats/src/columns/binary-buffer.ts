@@ -2,7 +2,7 @@
  * Collects the strings or bytes of one column of a row group. It builds a dictionary as long as enough values
  * repeat.
  */
-import { type Column, copyWords, textSlackBytes, Utf8Texts, viewOf } from "@fanfold/records";
+import { type Column, copyBuffer, copyWords, textSlackBytes, Utf8Texts, viewOf } from "@fanfold/records";
 import { type BufferContent, ColumnBuffer } from "./column-buffers.js";
 import { entriesMax, isWorthGrowing } from "./dictionary-limits.js";
 
@@ -117,7 +117,7 @@ export class BinaryEntries {
   /** Stores the entries in `bytes` from now on, if that is the larger buffer. */
   moveTo(bytes: Buffer): void {
     if (bytes.length <= this.bytes.length) return;
-    this.bytes.copy(bytes, 0, 0, this.byteLength);
+    copyBuffer(this.bytes, bytes, 0, 0, this.byteLength);
     this.bytes = bytes;
     this.view = viewOf(bytes);
   }

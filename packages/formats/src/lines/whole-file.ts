@@ -2,6 +2,7 @@
 import { isUtf8 } from "node:buffer";
 import type { WholeFile, WholeFileBytes } from "@fanfold/job";
 import type { RecordBatch } from "@fanfold/records";
+import { copyBuffer } from "@fanfold/records";
 import type { ByteReader, InputFile } from "@fanfold/stores";
 import {
   encodingWarning,
@@ -88,6 +89,6 @@ function asUtf8(
 
 function grown(bytes: Buffer, limit: number): Buffer {
   const larger = Buffer.allocUnsafe(Math.min(Math.max(bytes.length * 2, grownBytesLeast), limit + 1));
-  bytes.copy(larger);
+  copyBuffer(bytes, larger);
   return larger;
 }

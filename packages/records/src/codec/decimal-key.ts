@@ -5,6 +5,7 @@
  * without zeros at either end, and a zero byte. For a negative value, all these bytes are complemented.
  */
 import { Decimal } from "@fanfold/job";
+import { offHeap } from "./small-buffers.js";
 
 const [zero, positive] = [0x80, 0xc0];
 const pointBias = 2 ** 31;
@@ -15,7 +16,7 @@ export function decimalKey({ units, scale }: Decimal): Uint8Array {
   const all = String(units < 0n ? -units : units);
   let count = all.length;
   while (all[count - 1] === "0") count -= 1;
-  const bytes = Buffer.alloc(headBytes + count + 1);
+  const bytes = offHeap(Buffer.alloc(headBytes + count + 1));
   bytes[0] = positive;
   bytes.writeUInt32BE(all.length - scale + pointBias, 1);
   bytes.write(all, headBytes, count, "latin1");

@@ -8,6 +8,7 @@ import { isAscii } from "node:buffer";
 import { isDateObject } from "@fanfold/job";
 import type { Column } from "../columns.js";
 import { textAt, utf8Write } from "./native-text.js";
+import { copyBuffer } from "./small-buffers.js";
 import { copyWords, isAsciiText, isPlainText, textSlackBytes, Utf8Texts } from "./utf8-texts.js";
 import { nextValue, seekValue, valuePosition } from "./value-decoder.js";
 import * as tag from "./value-tags.js";
@@ -246,7 +247,7 @@ export class DecodedColumn {
     const end = this.#used + length + textSlackBytes;
     if (end > this.#bytes.length) {
       const bytes = Buffer.alloc(2 * end + 1024);
-      this.#bytes.copy(bytes);
+      copyBuffer(this.#bytes, bytes);
       [this.#bytes, this.#view] = [bytes, new DataView(bytes.buffer, bytes.byteOffset, bytes.length)];
     }
     return this.#used;

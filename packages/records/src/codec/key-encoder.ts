@@ -30,6 +30,7 @@ import {
 } from "./key-tags.js";
 import { copyMagnitude, loadMagnitude } from "./magnitudes.js";
 import { utf8Write } from "./native-text.js";
+import { copyBuffer } from "./small-buffers.js";
 
 const doubleView = new Float64Array(1);
 /** A view of the same eight bytes as two 32-bit words. The low word is first on every platform that Node runs on today. */
@@ -109,7 +110,7 @@ export class KeyEncoder {
   /** A copy of the last encoded key. */
   copy(): Buffer {
     const copy = Buffer.allocUnsafeSlow(this.length);
-    this.bytes.copy(copy, 0, 0, this.length);
+    copyBuffer(this.bytes, copy, 0, 0, this.length);
     return copy;
   }
 
@@ -236,7 +237,7 @@ export class KeyEncoder {
   #grow(needed: number): void {
     if (needed <= this.bytes.length) return;
     const grown = Buffer.from(new ArrayBuffer(Math.max((needed + 3) & ~3, this.bytes.length * 2)));
-    this.bytes.copy(grown, 0, 0, this.length);
+    copyBuffer(this.bytes, grown, 0, 0, this.length);
     this.bytes = grown;
     this.words = new Int32Array(grown.buffer);
   }

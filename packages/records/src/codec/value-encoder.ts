@@ -35,6 +35,7 @@ import {
   putNumber,
 } from "./number-values.js";
 import { isPlainPrototype } from "./plain-prototypes.js";
+import { copyBuffer } from "./small-buffers.js";
 import { conversionOf, isStoredAsDate, storedInstance } from "./stored-instance.js";
 import { classOf, unsupportedValue } from "./unsupported-value.js";
 import * as tag from "./value-tags.js";
@@ -170,7 +171,7 @@ export class ValueEncoder {
   /** A copy of the last encoded value. */
   copy(): Buffer {
     const copy = Buffer.allocUnsafeSlow(this.length);
-    this.bytes.copy(copy, 0, 0, this.length);
+    copyBuffer(this.bytes, copy, 0, 0, this.length);
     return copy;
   }
 
@@ -454,7 +455,7 @@ export class ValueEncoder {
       );
     }
     const grown = Buffer.allocUnsafeSlow(Math.min(valueBytesMax, Math.max(needed, this.bytes.length * 2)));
-    this.bytes.copy(grown, 0, 0, this.length);
+    copyBuffer(this.bytes, grown, 0, 0, this.length);
     this.bytes = grown;
   }
 

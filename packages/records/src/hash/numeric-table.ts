@@ -25,6 +25,7 @@
 import { keyHash } from "@fanfold/placement";
 import { copyBytes, equalBytes } from "../codec/compare-bytes.js";
 import type { KeyEncoder } from "../codec/key-encoder.js";
+import { copyBuffer } from "../codec/small-buffers.js";
 import type { ValueEncoder } from "../codec/value-encoder.js";
 import type { GrowingMemory, Kernel } from "../kernel/kernel.js";
 import { keyBytesMax, numericTableEntriesMax } from "../limits.js";
@@ -290,7 +291,7 @@ export class NumericTable {
   /** Copies the entries `[from, to)`, counted from 0, into `target` at `at`. Only inline keys are copied. */
   copyEntries(from: number, to: number, target: Buffer, at: number): void {
     const start = this.#entriesAt + entryBytes;
-    this.#memory.bytes.copy(target, at, start + from * entryBytes, start + to * entryBytes);
+    copyBuffer(this.#memory.bytes, target, at, start + from * entryBytes, start + to * entryBytes);
   }
 
   /** Returns the value of the `number`-th entry, counted from 0. */

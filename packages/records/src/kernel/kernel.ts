@@ -10,6 +10,7 @@
 
 import { memoryUsage } from "node:process";
 import { isSwitchedOff } from "@fanfold/job";
+import { copyBuffer } from "../codec/small-buffers.js";
 import { hasRoomForWasm } from "./address-space.js";
 import { instantiate, wasmPageBytes, webAssembly } from "./instantiate.js";
 import { kernelBinary } from "./kernel-binary.js";
@@ -293,7 +294,7 @@ export class PlainMemory implements GrowingMemory {
     if (this.#next <= this.bytes.length) return at;
     const room = Math.min(2 * this.#next, roomBytesMax);
     const grown = Buffer.from(new ArrayBuffer(this.#next + room));
-    this.bytes.copy(grown);
+    copyBuffer(this.bytes, grown);
     this.bytes = grown;
     for (const listener of this.#listeners) listener();
     return at;

@@ -1,5 +1,7 @@
 /** LZ4 blocks in JavaScript ("LZ4 Block Format Description"), with the same bytes as `assembly/lz4.ts` gives. */
 
+import { copyBuffer } from "../codec/small-buffers.js";
+
 export const lz4HashBits = 14;
 let table: Int32Array | undefined;
 
@@ -35,7 +37,7 @@ export function scriptCompress(input: Buffer, target: Buffer, start: number): nu
   }
   target[to] = Math.min(end - literal, 15) << 4;
   to = putLength(target, to + 1, end - literal);
-  return to + input.copy(target, to, literal);
+  return to + copyBuffer(input, target, to, literal);
 }
 
 /** Writes the part of a length that its token cannot hold. */

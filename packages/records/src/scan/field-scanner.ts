@@ -4,6 +4,7 @@
  * line.
  */
 import { type FieldSpec, isDateType, isExactTime } from "@fanfold/job";
+import { copyBuffer } from "../codec/small-buffers.js";
 import type { Kernel } from "../kernel/kernel.js";
 
 /** The maximum number of records that one scan reads. */
@@ -228,7 +229,7 @@ export class FieldScanner {
       bytes.writeUInt32LE(name.length, at + 4);
       bytes.writeUInt32LE(typeNumbers[field.type] ?? 0, at + 8);
       bytes.writeUInt32LE(field.isOptional ? 1 : 0, at + 12);
-      nameAt += name.copy(bytes, nameAt);
+      nameAt += copyBuffer(name, bytes, nameAt);
     }
     if (this.#layout.kind !== "delimited") return;
     for (const [index, column] of this.#layout.columns.entries()) {

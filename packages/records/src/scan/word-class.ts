@@ -3,6 +3,8 @@
  * `/[a-z']+/i`, `/\S+/` or `/\p{L}+/u`. The kernel uses a bitmap of the characters in the class. The bitmap
  * is built by running the expression itself, so it respects the expression's flags.
  */
+
+import { copyBuffer } from "../codec/small-buffers.js";
 import type { Kernel } from "../kernel/kernel.js";
 
 /** Matches one class, in brackets or as an escape, followed by `+`. */
@@ -125,13 +127,13 @@ export class WordMarker {
     const { bytes, calls } = this.#kernel;
     if (characters !== this.#class) {
       this.#class = characters;
-      characters.ascii.copy(bytes, this.#asciiAt);
+      copyBuffer(characters.ascii, bytes, this.#asciiAt);
       bytes.fill(0, this.#pagesAt, this.#pagesAt + pages);
     }
     for (;;) {
       const missing = calls.markWords(from, to, this.#asciiAt, this.#pagesAt, this.#marksAt);
       if (missing === isMarked) return;
-      characters.page(missing).copy(bytes, this.#pagesAt + pages + missing * pageBytes);
+      copyBuffer(characters.page(missing), bytes, this.#pagesAt + pages + missing * pageBytes);
       bytes[this.#pagesAt + missing] = 1;
     }
   }

@@ -3,6 +3,7 @@
  * Trailing zeros are padding, as for gzip.
  */
 import { FanfoldError } from "@fanfold/job";
+import { copyBuffer } from "@fanfold/records";
 import { commandFor, toPlain } from "../shell-words.js";
 import { bzip2Decompressor } from "./bzip2-decompressor.js";
 import { CompressedDataError, type Decompressor } from "./decompressor.js";
@@ -54,7 +55,8 @@ export class DecompressingReader implements ByteReader {
   }
 
   #copy(target: Buffer, at: number, length: number): number {
-    const count = this.#piece.copy(target, at, this.#used, Math.min(this.#piece.length, this.#used + length));
+    const end = Math.min(this.#piece.length, this.#used + length);
+    const count = copyBuffer(this.#piece, target, at, this.#used, end);
     this.#used += count;
     return count;
   }

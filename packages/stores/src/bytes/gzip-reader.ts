@@ -10,6 +10,7 @@
  * decompressed bytes.
  */
 import { createGunzip, type Gunzip } from "node:zlib";
+import { copyBuffer } from "@fanfold/records";
 import { inputError, osCodeOf } from "../os-error.js";
 import { gzipDamage } from "./gzip-damage.js";
 import { type ByteReader, bytesAt, type InputFile } from "./input-file.js";
@@ -63,7 +64,8 @@ export class GzipReader implements ByteReader {
   }
 
   #copy(target: Buffer, at: number, length: number): number {
-    const count = this.#chunk.copy(target, at, this.#used, Math.min(this.#chunk.length, this.#used + length));
+    const end = Math.min(this.#chunk.length, this.#used + length);
+    const count = copyBuffer(this.#chunk, target, at, this.#used, end);
     this.#used += count;
     return count;
   }

@@ -1,4 +1,6 @@
 /** A `ByteReader` over a buffer in memory. */
+
+import { copyBuffer } from "@fanfold/records";
 import type { ByteReader } from "./input-file.js";
 
 export class HeldBytes implements ByteReader {
@@ -14,7 +16,7 @@ export class HeldBytes implements ByteReader {
   }
 
   read(target: Buffer, at: number, length: number): number {
-    const count = this.#bytes.copy(target, at, this.#position, this.#position + length);
+    const count = copyBuffer(this.#bytes, target, at, this.#position, this.#position + length);
     this.#position += count;
     return count;
   }

@@ -9,7 +9,7 @@
  */
 
 import { FanfoldError } from "@fanfold/job";
-import { returnBytes, takeBuffer } from "@fanfold/records";
+import { copyBuffer, returnBytes, takeBuffer } from "@fanfold/records";
 import type { ByteReader } from "./input-file.js";
 import { firstLineFeed, lastLineFeed } from "./line-feeds.js";
 import { singleBytes, type Units } from "./text-encoding.js";
@@ -233,7 +233,7 @@ export class LineBlocks {
     this.#room = bytes;
     if (bytes <= this.#buffer.length) return;
     const grown = takeBuffer(bytes);
-    this.#buffer.copy(grown, 0, 0, this.#filled);
+    copyBuffer(this.#buffer, grown, 0, 0, this.#filled);
     returnBytes(this.#buffer);
     this.#buffer = grown;
   }

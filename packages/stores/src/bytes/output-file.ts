@@ -8,7 +8,7 @@
 import { createHash } from "node:crypto";
 import { closeSync, fdatasync, fsyncSync, mkdirSync, openSync, rmSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
-import { returnBytes, type SinkSummary, takeBuffer } from "@fanfold/records";
+import { copyBuffer, returnBytes, type SinkSummary, takeBuffer } from "@fanfold/records";
 import { osCodeOf, outputError } from "../os-error.js";
 
 /** Up to this many bytes are copied with a loop, which is faster for them than a call. */
@@ -99,7 +99,8 @@ export class OutputFile {
     const length = end - start;
     if (this.#filled + length > bufferBytes || length >= writtenAtOnce) this.#flush();
     if (length >= writtenAtOnce) this.#write(bytes.subarray(start, end));
-    else if (length > loopedCopyMax) this.#filled += bytes.copy(this.#buffer, this.#filled, start, end);
+    else if (length > loopedCopyMax)
+      this.#filled += copyBuffer(bytes, this.#buffer, this.#filled, start, end);
     else for (let i = start; i < end; i += 1) this.#buffer[this.#filled++] = bytes[i]!;
   }
 
@@ -156,7 +157,7 @@ export class OutputFile {
   #append(bytes: Buffer): void {
     if (this.#filled + bytes.length > bufferBytes) this.#flush();
     if (bytes.length > bufferBytes) this.#write(bytes);
-    else this.#filled += bytes.copy(this.#buffer, this.#filled);
+    else this.#filled += copyBuffer(bytes, this.#buffer, this.#filled);
   }
 
   #flush(): void {

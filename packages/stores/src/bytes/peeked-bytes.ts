@@ -1,4 +1,6 @@
 /** Allows peeking at the beginning of a stream before it is read. */
+
+import { copyBuffer } from "@fanfold/records";
 import type { ByteReader } from "./input-file.js";
 
 export class PeekedBytes implements ByteReader {
@@ -15,7 +17,7 @@ export class PeekedBytes implements ByteReader {
   async peek(count: number): Promise<Buffer> {
     if (count <= this.#peeked.length) return this.#peeked.subarray(0, count);
     const bytes = Buffer.allocUnsafe(count);
-    let filled = this.#peeked.copy(bytes);
+    let filled = copyBuffer(this.#peeked, bytes);
     while (filled < count) {
       const result = this.#reader.read(bytes, filled, count - filled);
       const read = typeof result === "number" ? result : await result;
@@ -34,7 +36,7 @@ export class PeekedBytes implements ByteReader {
   read(target: Buffer, at: number, length: number): number | Promise<number> {
     if (this.#used >= this.#peeked.length) return this.#reader.read(target, at, length);
     const end = Math.min(this.#peeked.length, this.#used + length);
-    const count = this.#peeked.copy(target, at, this.#used, end);
+    const count = copyBuffer(this.#peeked, target, at, this.#used, end);
     this.#used += count;
     return count;
   }

@@ -1,4 +1,6 @@
 /** Replaces bytes of a stream one for one, so that positions are preserved. */
+
+import { copyBuffer } from "@fanfold/records";
 import type { ByteReader } from "./input-file.js";
 import type { Units } from "./text-encoding.js";
 
@@ -27,7 +29,8 @@ export class RewrittenBytes implements ByteReader {
 
   async read(target: Buffer, at: number, length: number): Promise<number> {
     while (this.#given === this.#done && !this.#isAtEnd) await this.#refill();
-    const count = this.#chunk.copy(target, at, this.#given, Math.min(this.#done, this.#given + length));
+    const end = Math.min(this.#done, this.#given + length);
+    const count = copyBuffer(this.#chunk, target, at, this.#given, end);
     this.#given += count;
     return count;
   }

@@ -1,6 +1,7 @@
 /** Presents a stream as an input file of unknown size. It can seek among the bytes that have arrived and are not released. */
 import { setImmediate } from "node:timers/promises";
 import type { InputRange } from "@fanfold/job";
+import { copyBuffer } from "@fanfold/records";
 import type { InputFile } from "./input-file.js";
 
 /** Returns the next bytes, which are valid until the next call; undefined at the end. */
@@ -54,7 +55,7 @@ export class StreamFile implements InputFile {
 
   async read(target: Buffer, at: number, length: number): Promise<number> {
     while (this.position >= this.end && !this.hasEnded) await this.fetch();
-    const count = this.held(this.position, this.position + length).copy(target, at);
+    const count = copyBuffer(this.held(this.position, this.position + length), target, at);
     this.position += count;
     return count;
   }
@@ -83,7 +84,7 @@ export class StreamFile implements InputFile {
       const kept = this.held(this.start, this.end);
       const needed = kept.length + chunk.length;
       if (2 * needed > this.#buffer.length) this.#buffer = Buffer.allocUnsafeSlow(3 * needed);
-      kept.copy(this.#buffer);
+      copyBuffer(kept, this.#buffer);
       this.#bufferAt = this.start;
     }
     this.#buffer.set(chunk, this.end - this.#bufferAt);

@@ -6,6 +6,7 @@
  * need.
  */
 import type { InputRange } from "@fanfold/job";
+import { copyBuffer } from "@fanfold/records";
 import type { ByteSpan, InputFile } from "../bytes/input-file.js";
 import { joinedSpans, overreadBytes, smallObjectBytes } from "./fetched-spans.js";
 import { ObjectPieces, type Piece, pieceBytes } from "./object-pieces.js";
@@ -152,7 +153,7 @@ export class ObjectFile implements InputFile {
 
   #take({ start, bytes }: Piece, target: Buffer, at: number, wanted: number): number {
     const from = this.#position - start;
-    const count = bytes!.copy(target, at, from, from + wanted);
+    const count = copyBuffer(bytes!, target, at, from, from + wanted);
     this.#position += count;
     this.#reached = this.#position;
     const counted = Math.min(this.#position, this.range.end);

@@ -5,6 +5,7 @@
 import { createHash, getFips } from "node:crypto";
 import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import { type Backoff, FanfoldError } from "@fanfold/job";
+import { copyBuffer } from "@fanfold/records";
 import { osCodeOf } from "../os-error.js";
 import { type Connections, openRequest } from "./http-connections.js";
 import type { RequestClass } from "./request-limit.js";
@@ -149,7 +150,7 @@ function bodyOf(response: IncomingMessage, isHead: boolean): Promise<Buffer> {
     let filled = 0;
     response.on("data", (chunk: Buffer) => {
       if (whole === undefined) chunks.push(chunk);
-      else filled += chunk.copy(whole, filled);
+      else filled += copyBuffer(chunk, whole, filled);
     });
     response.on("end", () => resolve(whole?.subarray(0, filled) ?? Buffer.concat(chunks)));
     response.on("error", reject);
