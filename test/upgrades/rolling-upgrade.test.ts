@@ -10,8 +10,7 @@ import {
   outputLines,
   tempFolder,
 } from "../harness/fanfold-process.js";
-import { hasThisProtocol, installRelease, lastVersion } from "../released/built-release.js";
-import { isNarrow } from "../sweeps.js";
+import { installRelease, lastVersion } from "../released/built-release.js";
 
 const job = `import { definePipeline, newFiles, textLines } from "fanfold";
   export default definePipeline({ name: "load", inputs: { lines: newFiles(textLines(), { minAge: "0s" }) },
@@ -97,8 +96,7 @@ async function rollsBackAndUpgrades(version: string, coordinators: number): Prom
     await coordinator(n, current);
     await ready(n, "/readyz?rollout");
     await loadsNextFile();
-    if (hasThisProtocol(version)) await ready(n);
-    else expect(await statusOf(n, "/readyz")).toBe(503);
+    await ready(n);
   }
   for (const n of minority) {
     await coordinator(n, old);
@@ -131,13 +129,3 @@ const promise =
   "is upgraded in part, rolled back and upgraded fully, loads each file once, and serves the old client";
 
 it(`${lastVersion} ${promise}`, () => rollsBackAndUpgrades(lastVersion, 3), 900_000);
-
-it.skipIf(isNarrow)(
-  `0.6.0 ${promise}`,
-  async () => {
-    // With five, two upgraded coordinators can talk to each other without being a majority.
-    await rollsBackAndUpgrades("0.6.0", 5);
-    await expect(coordinator(4, old)).rejects.toThrow("FORMAT_UNSUPPORTED");
-  },
-  900_000,
-);

@@ -11,8 +11,7 @@ import {
   outputLines,
   tempFolder,
 } from "../harness/fanfold-process.js";
-import { hasThisProtocol, installRelease, lastVersion, root } from "../released/built-release.js";
-import { isNarrow } from "../sweeps.js";
+import { installRelease, lastVersion, root } from "../released/built-release.js";
 
 /** Each input line is one task. A call notes itself and its worker's release, and waits while it is beyond the file `allowed`. */
 const gated = `import { appendFileSync, readFileSync } from "node:fs";
@@ -136,22 +135,7 @@ async function shows(name: string, version: string): Promise<void> {
 
 const killLeader = async () => stop(JSON.parse(await ask(current, "cluster", "--json")).leader, "SIGKILL");
 
-/** With another protocol, the job stays on the old workers, and later jobs go to the new one. */
-async function finishOnOldWorkers(id: string, version: string): Promise<void> {
-  await loadsOn("new");
-  await killLeader();
-  await advanceTo(9);
-  await expect
-    .poll(() => ask(current, "cluster"), patience)
-    .toContain(`the running job ${id} still needs workers`);
-  put("allowed", "1000");
-  await ask(old, "wait", id);
-  await shows("old1", `${version} (no longer needed)`);
-  await Promise.all(oldWorkers.map((name) => stop(name, "SIGTERM")));
-  expect([...new Set(calls())].map((call) => call.split(" ")[1])).toEqual(Array(12 + 3).fill("old"));
-}
-
-/** With the same protocol, the old workers hand their map outputs over, and the new one reduces them. */
+/** The old workers hand their map outputs over, and the new one reduces them. */
 async function finishOnNewWorker(id: string, version: string): Promise<void> {
   await killLeader();
   await advanceTo(8);
@@ -184,11 +168,11 @@ async function repeatsNoTask(version: string): Promise<void> {
   await advanceTo(7);
   await shows("new1", ownVersion);
   await shows("old1", version);
-  await (hasThisProtocol(version) ? finishOnNewWorker : finishOnOldWorkers)(id, version);
+  await finishOnNewWorker(id, version);
   expect(outputLines(join(cwd, "sums")).sort()).toEqual(["0\t66", "1\t58", "2\t62"]);
   await loadsOn("new");
   const logs = await Promise.all(oldWorkers.map((name) => daemons.get(name)!.finished));
-  if (hasThisProtocol(version)) logs.push((await stop("new1", "SIGKILL"))!);
+  logs.push((await stop("new1", "SIGKILL"))!);
 
   // A worker stops its running attempts after 5 s without a leader, which a restart takes only on an overloaded machine.
   const expiries = logs.flatMap((log) => [
@@ -204,5 +188,3 @@ async function repeatsNoTask(version: string): Promise<void> {
 const promise = "repeats no task, also if the leader dies while both releases run";
 
 it(`an upgrade of ${lastVersion} ${promise}`, () => repeatsNoTask(lastVersion), 900_000);
-for (const version of ["0.8.0", "0.7.0"])
-  it.skipIf(isNarrow)(`an upgrade of ${version} ${promise}`, () => repeatsNoTask(version), 900_000);

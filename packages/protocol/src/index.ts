@@ -9,7 +9,7 @@ export {
   protocolVersion,
 } from "./frames/codec.js";
 export { shapeProblem } from "./frames/frame-shape.js";
-export { isPage, type Page, PageJoiner, pageBytes, pagesProtocol, splitPages } from "./frames/pages.js";
+export { isPage, type Page, PageJoiner, pageBytes, splitPages } from "./frames/pages.js";
 export type {
   ClusterView,
   ConsensusView,
@@ -64,14 +64,6 @@ export {
   type SegmentSources,
 } from "./messages/executor-messages.js";
 export { type NodeMessage, summarize } from "./messages/message-summary.js";
-export {
-  forOlderClient,
-  forOlderWorker,
-  fromOlderWorker,
-  olderClusterRefusal,
-  olderProtocols,
-  olderWorkerProtocols,
-} from "./messages/older-protocols.js";
 export {
   type PeerAddress,
   type PeerMessage,

@@ -87,8 +87,6 @@ export interface Route {
   readonly token: string;
   /** Decides which roles have access. Without it, only the secret gives access. */
   readonly access?: Access;
-  /** Earlier protocol versions that are accepted too. */
-  readonly olderProtocols?: readonly number[];
   accept(upgrade: AcceptUpgrade, peer: Peer): void;
   /** Called for a caller that has access, but speaks another protocol. It is refused unless this returns a substitute for `accept`. */
   onOtherProtocol?(address: string, protocol: string): Route["accept"] | undefined;
@@ -231,9 +229,8 @@ function admit(
   const isOpen = route.access === undefined || route.access === "execute";
   const refusal = isOpen ? undefined : authorize(route.access as Access, peer);
   if (refusal !== undefined) return refusal;
-  const spoken = [protocolVersion, ...(route.olderProtocols ?? [])];
   const theirs = request.headers[protocolHeader];
-  if (spoken.some((each) => String(each) === theirs)) return { peer };
+  if (theirs === String(protocolVersion)) return { peer };
   const substitute = route.onOtherProtocol?.(request.socket.remoteAddress ?? "", spokenProtocol(theirs));
   return substitute === undefined ? mismatchStatus : { peer, substitute };
 }

@@ -10,10 +10,8 @@ import {
   type CoordinatorToClient,
   clientServiceCodec,
   defaultLane,
-  forOlderClient,
   frameBytesMax,
   type JobLogEntry,
-  olderProtocols,
   protocolVersion,
   type ScheduleRequest,
 } from "@fanfold/protocol";
@@ -40,7 +38,6 @@ import type { ScheduleUser } from "../schedules/schedule-service.js";
 import type { EventHistory } from "../view/event-history.js";
 import type { JobLogs } from "../view/job-logs.js";
 import type { JobVerb } from "../watcher.js";
-import { withRelease } from "./client-release.js";
 import { assertMayUse, assertOwner, type Caller, nameOf, userOf } from "./ownership.js";
 import { pagedClientLink } from "./paged-client-link.js";
 import { accessRefusal } from "./request-access.js";
@@ -103,8 +100,6 @@ export class ClientService {
   readonly #dirty = new Set<string>();
   /** Links that follow the cluster's events, each with the function that unsubscribes it. */
   readonly #followers = new Map<ClientLink, () => void>();
-  /** The protocol version of each link to a client of an earlier release. */
-  readonly #olderLinks = new WeakMap<ClientLink, number>();
   #requests = 0;
   #stopTimer: Cancel | undefined;
 
@@ -118,13 +113,9 @@ export class ClientService {
       path: clientPath,
       token: this.#token,
       access: "read",
-      olderProtocols,
       accept: (upgrade, peer) =>
         upgrade<ClientToCoordinator, CoordinatorToClient>(clientServiceCodec, (link) =>
-          this.#accept(
-            pagedClientLink(link, (paged) => this.#olderLinks.get(paged)),
-            peer,
-          ),
+          this.#accept(pagedClientLink(link), peer),
         ),
     };
   }
@@ -251,8 +242,7 @@ export class ClientService {
   #accept(link: ClientLink, peer: Peer): LinkHandlers<ClientToCoordinator> {
     return {
       onMessage: ({ requestId, protocolVersion: version, request }) => {
-        if (olderProtocols.includes(version)) this.#olderLinks.set(link, version);
-        else if (version !== protocolVersion) {
+        if (version !== protocolVersion) {
           const message = `This coordinator uses protocol ${protocolVersion}, but the client uses protocol ${version}.`;
           this.#refuse(link, requestId, { code: "PROTOCOL_MISMATCH", message });
           return;
@@ -263,7 +253,7 @@ export class ClientService {
           return;
         }
         try {
-          this.#serve(link, { requestId, request: withRelease(request, version) }, peer);
+          this.#serve(link, { requestId, request }, peer);
         } catch (error) {
           this.#refuse(link, requestId, FanfoldError.from(error).toReport());
         }
@@ -459,10 +449,8 @@ export class ClientService {
     const isFull =
       link.bufferedBytes + link.pendingBytes(defaultLane) > unsentBytesMax ||
       link.pendingBytes(answersLane) > answersBytesMax;
-    const version = this.#olderLinks.get(link);
-    const sent = version === undefined ? message : forOlderClient(message, version);
     if (isFull) link.close("the client is not reading its replies");
-    else if (sent !== undefined) link.send(sent);
+    else link.send(message);
   }
 
   #answer(link: ClientLink, requestId: number, result: ClientResult): void {

@@ -1,12 +1,6 @@
-/** The leader's end of a worker's link, with long lists in pages as far as the worker's release knows them. */
+/** The leader's end of a worker's link, with long lists in pages. */
 import type { ErrorReport } from "@fanfold/job";
-import {
-  type CoordinatorToWorker,
-  coordinatorCodec,
-  fromOlderWorker,
-  pagesProtocol,
-  type WorkerToCoordinator,
-} from "@fanfold/protocol";
+import { type CoordinatorToWorker, coordinatorCodec, type WorkerToCoordinator } from "@fanfold/protocol";
 import type { SchedulerInput } from "@fanfold/scheduler";
 import { type Clock, joiningPages, type Link, type LinkHandlers, PagedLink } from "@fanfold/transport";
 import type { NodeLog } from "../ports.js";
@@ -24,29 +18,19 @@ export function pagedWorkerLink(
   accept: (paged: Link<CoordinatorToWorker>) => LinkHandlers<WorkerToCoordinator>,
 ): LinkHandlers<WorkerToCoordinator> {
   let workerId = "";
-  let isOlder = false;
   const onTooLarge = (order: CoordinatorToWorker, { code, message }: ErrorReport): void => {
-    const advice = isOlder
-      ? `. Worker ${workerId} runs an earlier release, which needs it in one piece. Upgrade the workers`
-      : "";
-    const error = { code, message: `${message}${advice}` };
+    const error = { code, message };
     log.error({ worker: workerId }, error.message);
     const failure = failureOf(order, workerId, error);
     if (failure !== undefined) handle(failure);
   };
-  const paged = new PagedLink(link, {
-    codec: coordinatorCodec,
-    clock,
-    readsPages: () => !isOlder,
-    onTooLarge,
-  });
+  const paged = new PagedLink(link, { codec: coordinatorCodec, clock, onTooLarge });
   const whole = joiningPages(coordinatorCodec, accept(paged), (reason) => link.close(reason));
   return {
     ...whole,
     onMessage: (message) => {
-      if (message.type === "workerHello")
-        [workerId, isOlder] = [message.worker.workerId, message.protocolVersion < pagesProtocol];
-      for (const each of isOlder ? fromOlderWorker(message) : [message]) whole.onMessage(each);
+      if (message.type === "workerHello") workerId = message.worker.workerId;
+      whole.onMessage(message);
     },
   };
 }

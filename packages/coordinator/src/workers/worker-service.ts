@@ -4,10 +4,8 @@ import {
   type ClusterMembers,
   type CoordinatorToWorker,
   coordinatorCodec,
-  forOlderWorker,
   type HostLoad,
   type JobLogEntry,
-  olderWorkerProtocols,
   type Probed,
   type QuestionAnswered,
   type WorkerToCoordinator,
@@ -116,7 +114,6 @@ export class WorkerService {
       path: workerPath,
       token: this.#options.token,
       access: "work",
-      olderProtocols: olderWorkerProtocols,
       accept: (upgrade, peer) =>
         upgrade<WorkerToCoordinator, CoordinatorToWorker>(coordinatorCodec, (link) =>
           pagedWorkerLink(link, this.#dependencies, (paged) => this.#accept(paged, peer)),
@@ -129,9 +126,7 @@ export class WorkerService {
    * another worker gets its tasks.
    */
   send(workerId: string, order: CoordinatorToWorker): void {
-    const session = this.#sessions.get(workerId);
-    const older = olderWorkerProtocols.find((version) => version === session?.info.release);
-    session?.link?.send(older === undefined ? order : forOlderWorker(order, older));
+    this.#sessions.get(workerId)?.link?.send(order);
   }
 
   /** Assigns a task, with the token that lets it fetch map outputs of its own job only. */

@@ -14,8 +14,6 @@ import {
   clientCodec,
   frameBytesMax,
   type JobLogEntry,
-  olderClusterRefusal,
-  olderProtocols,
   protocolVersion,
 } from "@fanfold/protocol";
 import type { JobSummary } from "@fanfold/scheduler";
@@ -184,8 +182,6 @@ export class CoordinatorClient {
   readonly #surroundings: Surroundings;
   #stopAsking: Cancel | undefined;
   #lastId = 0;
-  /** The protocol of the link, which is older than this build's if the cluster is. */
-  #version: number = protocolVersion;
   #clusterId: string | null = null;
 
   /**
@@ -244,13 +240,7 @@ export class CoordinatorClient {
       onClusterEvents: (events) => handlers.onClusterEvents?.(events),
       onLost: (reason) => handlers.onLost?.(reason),
     });
-    await client.#dial(url, token, signal).catch((error: unknown) => {
-      // A coordinator that refuses this build's protocol names its own.
-      const theirs = error instanceof FanfoldError ? Number(error.details["theirs"]) : Number.NaN;
-      if (!olderProtocols.includes(theirs)) throw error;
-      client.#version = theirs;
-      return client.#dial(url, token, signal);
-    });
+    await client.#dial(url, token, signal);
     client.#stayAlive();
     return client;
   }
@@ -273,9 +263,6 @@ export class CoordinatorClient {
         new FanfoldError("CONNECTION_LOST", "The connection to the coordinator is closed."),
       );
     }
-    const refusal =
-      this.#version === protocolVersion ? undefined : olderClusterRefusal(request, this.#version);
-    if (refusal !== undefined) return Promise.reject(FanfoldError.fromReport(refusal));
     this.#lastId += 1;
     const requestId = this.#lastId;
     const timeoutMs = timeoutOf(request);
@@ -297,7 +284,7 @@ export class CoordinatorClient {
           reject(error);
         },
       });
-      link.send({ requestId, protocolVersion: this.#version, request });
+      link.send({ requestId, protocolVersion, request });
     });
   }
 
@@ -333,14 +320,7 @@ export class CoordinatorClient {
 
   async #dial(url: string, token: string, signal?: AbortSignal): Promise<void> {
     this.#link = await this.#surroundings.network.dial<CoordinatorToClient, ClientToCoordinator>(
-      {
-        url,
-        path: clientPath,
-        token,
-        frameBytesMax,
-        protocolVersion: this.#version,
-        ...(signal && { signal }),
-      },
+      { url, path: clientPath, token, frameBytesMax, ...(signal && { signal }) },
       clientCodec,
       joiningPages(
         clientCodec,

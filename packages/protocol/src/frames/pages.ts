@@ -33,9 +33,6 @@ export interface Page {
   readonly items: Items;
 }
 
-/** The first protocol with pages. */
-export const pagesProtocol = 14;
-
 /** The most items of one list, and the most bytes of one field. They bound the receiver's memory. */
 const lengthsMax = { items: 16_000_000, bytes: 512 * 1024 * 1024 } as const;
 /** Bytes need no decoding, so their pages are this many times as large. */

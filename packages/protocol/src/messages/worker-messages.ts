@@ -97,8 +97,6 @@ export type WorkerToCoordinator =
       readonly storeUsage?: StoreUsage | undefined;
       readonly jobId: string;
       readonly splits?: readonly Split[];
-      /** Set up to protocol 13: the list goes on in the next message of this type. */
-      readonly hasMore?: boolean;
       readonly error?: ErrorReport;
       readonly view?: StorageView;
       /** The id of the marker file in the staging folders. It may come from an earlier order for the same listing. */
@@ -286,7 +284,6 @@ export const workerToCoordinator: s.SchemaOf<WorkerToCoordinator> = s.variant<Wo
     storeUsage: s.optional(storeUsage),
     jobId: s.name,
     splits: s.optional(s.list(s.split)),
-    hasMore: s.optional(s.flag),
     view: s.optional(storageView),
     mark: s.optional(s.name),
     partitions: s.optional(s.whole),

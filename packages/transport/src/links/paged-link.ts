@@ -5,8 +5,6 @@ import type { Link, LinkHandlers } from "../ports.js";
 
 export interface PagingOptions<Out> {
   readonly codec: Pick<MessageCodec<unknown, Out>, "sentLists" | "laneOf">;
-  /** Returns whether the peer reads pages, which earlier releases do not. Default: it does. */
-  readsPages?(): boolean;
   /** With a clock, a lane sends one page per turn of the event loop, because encoding a long list takes long. */
   readonly clock?: { after(delayMs: number, call: () => void): unknown };
   /** Called for a message that is too large all the same, and was not sent. Default: the link is closed. */
@@ -33,11 +31,10 @@ export class PagedLink<Out> implements Link<Out> {
   }
 
   send(message: Out): void {
-    const { codec, readsPages } = this.#options;
-    const lists = readsPages?.() === false ? [] : (codec.sentLists ?? []);
+    const { codec } = this.#options;
     let waiting: Waiting<Out>;
     try {
-      waiting = { message, ...splitPages(message, lists), sent: 0 };
+      waiting = { message, ...splitPages(message, codec.sentLists ?? []), sent: 0 };
     } catch (error) {
       this.#refuse(message, error);
       return;
