@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { install } from "../npm.js";
-import { isNarrow } from "../sweeps.js";
 
 /** The commit of each released version, oldest first. */
 const commits: Readonly<Record<string, string>> = JSON.parse(
@@ -17,10 +16,6 @@ export const root: string = fileURLToPath(new URL("../../", import.meta.url));
 /** Returns a folder with the commit's files and their build. A commit never changes, so all test files and later runs share it. */
 export function builtRelease(commit: string): string {
   if (!/^[0-9a-f]{7,40}$/.test(commit)) throw new Error(`"${commit}" is not the id of a commit`);
-  if (isNarrow && commit !== lastRelease)
-    throw new Error(
-      `.ci/run builds only the last release, not ${commit}. Mark this test with skipIf(isNarrow).`,
-    );
   const dir = join(tmpdir(), `fanfold-release-${commit}`);
   const build = [
     'rm -rf "$0"',
@@ -44,15 +39,4 @@ export function installRelease(version: string, dir: string): string {
   const command = join(dir, "node_modules/.bin/fanfold");
   symlinkSync("../fanfold/packages/cli/bin/fanfold.js", command);
   return command;
-}
-
-/** Returns whether a released version has the protocol of this build. A cluster tells releases apart only by their protocols. */
-export function hasThisProtocol(version: string): boolean {
-  const [released, own] = [builtRelease(commits[version]!), root].map(
-    (dir) =>
-      /protocolVersion = (\d+)/.exec(
-        readFileSync(join(dir, "packages/protocol/src/frames/codec.ts"), "utf8"),
-      )![1],
-  );
-  return released === own;
 }

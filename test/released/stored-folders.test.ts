@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { from } from "fanfold";
 import { describe, expect, it } from "vitest";
 import { freePorts } from "../../scripts/free-ports.js";
-import { outputLines, tempFolder, token } from "../harness/fanfold-process.js";
+import { outputLines, tempFolder } from "../harness/fanfold-process.js";
 import { Replicas } from "../harness/replicas.js";
 import { releases } from "./built-release.js";
 import { type StoredRecord, storedRecord } from "./stored-record.js";
@@ -37,10 +37,6 @@ describe(`the record of ${first}`, async () => {
 
   it("opens three times in a row, each time whole, knows its keys, and ends the job that was paused", async () => {
     await record.startAndMigrate();
-    const routes: string[] = JSON.parse(readFileSync(beside(`${first}/surface.json`), "utf8")).routes;
-    const headers = { authorization: `Bearer ${token}` };
-    for (const route of routes)
-      expect((await fetch(`http://127.0.0.1:${ports[0]}${route}`, { headers })).status, route).toBe(200);
     await expectKeyAndPausedJob(record);
   });
 

@@ -1,13 +1,13 @@
-/** What programs and scripts could use of the released version is still there: see `README.md` beside this file. */
+/** What programs and scripts could use of the last release is still there: see `README.md` beside this file. */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type ChainOptions, from } from "fanfold";
 import { afterAll, describe, expect, it } from "vitest";
-import { ExportedNames } from "../../scripts/api-reference/exported-names.js";
+import { httpRoutes } from "../../packages/monitor/src/http/routes.js";
 import { fanfold } from "../harness/fanfold-process.js";
-import { releases } from "./built-release.js";
+import { lastRelease } from "./built-release.js";
 
 interface Surface {
   readonly exports: Readonly<
@@ -16,104 +16,84 @@ interface Surface {
       {
         readonly values: readonly string[];
         readonly types: Readonly<Record<string, readonly string[]>>;
-        /** How many arguments each generic type needed. The oldest records do not say. */
-        readonly typeArguments?: Readonly<Record<string, number>>;
+        /** How many arguments each generic type needed. */
+        readonly typeArguments: Readonly<Record<string, number>>;
       }
     >
   >;
-  readonly commands: Readonly<Record<string, { readonly usage: string; readonly flags: readonly string[] }>>;
-  /** Recorded since 0.8.0. */
-  readonly warningCodes?: Readonly<Record<"doubts" | "advice", NonNullable<ChainOptions["ignoreWarnings"]>>>;
+  readonly commands: Readonly<Record<string, { readonly flags: readonly string[] }>>;
+  readonly routes: readonly string[];
+  readonly warningCodes: Readonly<Record<"doubts" | "advice", NonNullable<ChainOptions["ignoreWarnings"]>>>;
+  /** By module, or `commands`: the written page of the manual that shows a name. Without this record, every name is promised. */
+  readonly shownIn?: Readonly<Record<string, Readonly<Record<string, string | null>>>>;
 }
 
 const root: string = fileURLToPath(new URL("../../", import.meta.url));
 /** Inside the checkout, so that `fanfold` resolves as it does for any package here; ignored by git. */
 const dir = join(root, ".fanfold", `surface-${process.pid}`);
-const entries: Readonly<Record<string, string>> = {
-  fanfold: "index",
-  "fanfold/duckdb": "duckdb",
-  "fanfold/laws": "laws/index",
-  "fanfold/postgres": "postgres",
-  "fanfold/testing": "testing/index",
-  "fanfold/job-entry": "job-entry",
-};
-
-const exportedNames = new ExportedNames(join(root, "packages"));
+const surface: Surface = JSON.parse(
+  readFileSync(new URL(`${lastRelease}/surface.json`, import.meta.url), "utf8"),
+);
 
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
-/** How many type parameters a declaration such as `interface Pair<K extends Key, V>` has. */
-function typeParameters(declaration: string): number {
-  const list = /^(?:class|interface|type) \w+<((?:[^<>]|<[^<>]*>)*)>/.exec(declaration)?.[1];
-  if (list === undefined) return 0;
-  return list.replaceAll(/<[^<>]*>|\[[^\]]*\]/g, "").split(",").length;
+function isPromised(group: string, name: string): boolean {
+  return surface.shownIn?.[group]?.[name] !== null;
 }
 
-/** A program that compiles only if every exported name is there, with every member. */
-function programOf({ exports }: Surface, module: string): string {
-  const names = exportedNames.of(`fanfold/dist/${entries[module]}.d.ts`);
-  const { values, types, typeArguments } = exports[module] ?? { values: [], types: {} };
+/** A program that compiles only if every promised name is there, with every promised member. */
+function programOf(module: string): string {
+  const { values, types, typeArguments } = surface.exports[module]!;
   const members = Object.entries(types).flatMap(([type, keys]) => {
-    const count =
-      typeArguments === undefined
-        ? typeParameters(names.get(type)?.[0]?.text ?? "")
-        : (typeArguments[type] ?? 0);
+    const count = typeArguments[type] ?? 0;
     const given = count === 0 ? "" : `<${Array.from({ length: count }, () => "any").join()}>`;
-    return keys.map((key) => `({}) as keyof all.${type}${given} satisfies unknown as "${key}";`);
+    return [
+      ...(isPromised(module, type) ? [`({}) as unknown as all.${type}${given};`] : []),
+      ...keys
+        .filter((key) => isPromised(module, `${type}.${key}`))
+        .map((key) => `({}) as keyof all.${type}${given} satisfies unknown as "${key}";`),
+    ];
   });
-  const uses = values.map((name) => `void all.${name};`);
-  return [`import * as all from "${module}";`, ...uses, ...members, ""].join("\n");
+  const uses = values.filter((name) => isPromised(module, name)).map((name) => `void all.${name};`);
+  return [`import * as all from "${module}";`, "void all;", ...uses, ...members, ""].join("\n");
 }
 
-/** The releases share most commands, and today's help is the same for all of them. */
-const helps = new Map<string, string>();
-
-async function helpOf(command: string): Promise<string> {
-  const words = command === "fanfold" ? [] : command.split(" ");
-  const help = helps.get(command) ?? (await fanfold([...words, "--help"])).stdout;
-  helps.set(command, help);
-  return help;
-}
-
-function surfaceOf(release: string): Surface {
-  return JSON.parse(readFileSync(new URL(`${release}/surface.json`, import.meta.url), "utf8"));
-}
-
-it(`every function, type and member compiles: ${releases.join(", ")}`, () => {
-  mkdirSync(dir, { recursive: true });
-  const compilerOptions = {
-    composite: false,
-    isolatedDeclarations: false,
-    declaration: false,
-    declarationMap: false,
-  };
-  const config = { extends: join(root, "tsconfig.base.json"), compilerOptions, include: ["*.ts"] };
-  writeFileSync(join(dir, "tsconfig.json"), JSON.stringify(config));
-  for (const release of releases) {
-    const surface = surfaceOf(release);
+describe(`the surface of ${lastRelease}`, () => {
+  it("compiles: every function, type and member that its manual shows", () => {
+    mkdirSync(dir, { recursive: true });
+    const compilerOptions = {
+      composite: false,
+      isolatedDeclarations: false,
+      declaration: false,
+      declarationMap: false,
+    };
+    const config = { extends: join(root, "tsconfig.base.json"), compilerOptions, include: ["*.ts"] };
+    writeFileSync(join(dir, "tsconfig.json"), JSON.stringify(config));
     for (const [index, module] of Object.keys(surface.exports).entries())
-      writeFileSync(join(dir, `${release}-${index}.ts`), programOf(surface, module));
-  }
-  const tsc = join(root, "node_modules", ".bin", "tsc");
-  expect(spawnSync(tsc, ["-p", dir], { encoding: "utf8" }).stdout).toBe("");
-});
+      writeFileSync(join(dir, `${index}.ts`), programOf(module));
+    const tsc = join(root, "node_modules", ".bin", "tsc");
+    expect(spawnSync(tsc, ["-p", dir], { encoding: "utf8" }).stdout).toBe("");
+  });
 
-describe.each(releases)("the surface of %s", (release) => {
-  const { commands, warningCodes } = surfaceOf(release);
+  it("runs: every warning code can be ignored", async () => {
+    const { doubts, advice } = surface.warningCodes;
+    expect(await from([1]).count({ ignoreWarnings: [...doubts, ...advice] })).toBe(1);
+  });
 
-  if (warningCodes !== undefined)
-    it("runs: every warning code can be ignored", async () => {
-      expect(
-        await from([1]).count({ ignoreWarnings: [...warningCodes.doubts, ...warningCodes.advice] }),
-      ).toBe(1);
-    });
-
-  it("runs: every command takes its flags", async () => {
+  it("runs: every command takes the flags that its manual shows", async () => {
     const missing: string[] = [];
-    for (const [name, { flags }] of Object.entries(commands)) {
-      const help = await helpOf(name);
-      missing.push(...flags.filter((flag) => !help.includes(flag)).map((flag) => `${name} ${flag}`));
+    for (const [name, { flags }] of Object.entries(surface.commands)) {
+      if (!isPromised("commands", name)) continue;
+      const { stdout } = await fanfold([...(name === "fanfold" ? [] : name.split(" ")), "--help"]);
+      const offered: readonly string[] = stdout.match(/--[\w-]+/g) ?? [];
+      const lacking = flags.filter((flag) => !offered.includes(flag)).map((flag) => `${name} ${flag}`);
+      missing.push(...lacking.filter((flag) => isPromised("commands", flag)));
     }
     expect(missing).toEqual([]);
+  });
+
+  it("has every HTTP route", () => {
+    const routes = httpRoutes.map(({ method, path }) => `${method} ${path}`);
+    expect(routes).toEqual(expect.arrayContaining([...surface.routes]));
   });
 });

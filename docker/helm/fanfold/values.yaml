@@ -1,6 +1,6 @@
 image:
   repository: fanfold
-  tag: "0.10.0"
+  tag: "0.11.0"
   pullPolicy: IfNotPresent
 # For a private registry: [{ name: SECRET }]
 imagePullSecrets: []

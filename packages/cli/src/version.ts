@@ -1,2 +1,2 @@
 /** Version of the packages, which are published together. */
-export const version = "0.10.0";
+export const version = "0.11.0";

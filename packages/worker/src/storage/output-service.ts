@@ -27,7 +27,7 @@ import { checkStorage } from "./storage-view.js";
  * The version of all Fanfold packages, which are released together. It is recorded in every output's
  * manifest.
  */
-export const fanfoldVersion = "0.10.0";
+export const fanfoldVersion = "0.11.0";
 
 type PublishOrder = Extract<WorkerOrder, { type: "publishOutput" }> & {
   /** Set for a chain, which has several stages even if its output is not in a subfolder. */
