@@ -325,7 +325,7 @@ describe.skipIf(!hasPostgres).each([
   it.runIf(isDefault)("splits a table by the size of the tables that inherit from it", async () => {
     sql(`CREATE TABLE events (id int PRIMARY KEY, pad text); CREATE TABLE events_1 () INHERITS (events);
       INSERT INTO events_1 SELECT n, repeat('x', 500) FROM generate_series(1, 20000) n`);
-    for (const by of [{}, { splitBy: "ctid" }]) {
+    for (const by of [{ splitBy: "id" }, { splitBy: "ctid" }]) {
       const parts = await partsOf(postgres({ table: "events", fields: { id: "int32" }, ...by }));
       expect(parts.map(({ length }) => length > 3_000)).toEqual([true, true, true]);
       expect(new Set(parts.flat().map((row) => JSON.stringify(row))).size).toBe(20_000);

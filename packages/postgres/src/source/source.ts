@@ -43,11 +43,14 @@ export interface PostgresOptions extends ServerOptions {
    */
   readonly query?: string;
   /**
-   * The column whose ranges are read in parallel. Default: the primary key of a table; a query is read by one task.
-   * `"ctid"` reads a table by its pages, which is fastest, but correct only if the table is not updated meanwhile.
+   * Reads ranges of this column in parallel, **each from its own snapshot.** `"ctid"` reads a table by its pages, which is fastest,
+   * but correct only if the table is not updated meanwhile. By default, one task reads all rows from one snapshot.
    */
   readonly splitBy?: string;
-  /** The number of splits. By default, each has 4 to 32 MiB, depending on the table's size. */
+  /**
+   * Reads so many splits in parallel, **each from its own snapshot.** Without `splitBy`, they are ranges of a table's primary key,
+   * or else of its pages. With only `splitBy`, each has 4 to 32 MiB.
+   */
   readonly splits?: number;
 }
 
@@ -61,7 +64,7 @@ const optionNames: OptionNames<PostgresOptions & { readonly fields: NestedColumn
 };
 
 /**
- * Reads the rows of a table or query as objects, in parallel on all workers. With `fields`, it reads only those columns,
+ * Reads the rows of a table or query as objects, from one snapshot. With `fields`, it reads only those columns,
  * as the declared types. Otherwise it reads all columns, and the type `T` is not checked.
  *
  * The server is set in the workers' environment: `DATABASE_URL`, or `PGHOST`, `PGUSER`, `PGPASSWORD` and so on.

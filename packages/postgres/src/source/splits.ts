@@ -1,11 +1,12 @@
 /**
- * Divides a table or query into splits that are read in parallel.
+ * Divides a table or query into splits that are read in parallel, if the user asks for that.
  *
- * A shared snapshot (`pg_export_snapshot`) ends with the session that exported it, but a job can outlive any
- * process. So each split is read in its own snapshot. Splits are ranges of the primary key, because a row
+ * Otherwise one statement reads all rows, and so one snapshot. A shared snapshot (`pg_export_snapshot`) ends with the session that
+ * exported it, which a retry or a resumed job can outlive. That session would also occupy a pooler's connection, and other replicas
+ * cannot import it. So each split has its own snapshot. Splits are ranges of the primary key, because a row
  * keeps its key when it is updated, and so stays in one split. Its `ctid` would change.
  */
-import type { Warning } from "@fanfold/job";
+import { isInScript, type Warning } from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedIdentifier, quotedName, quotedText } from "../server/quoting.js";
 import { PostgresError } from "../server/server-options.js";
@@ -74,13 +75,15 @@ export async function planPostgresSplits(
   relation: Relation,
   splitBytes: number | undefined,
 ): Promise<readonly PostgresSplit[]> {
-  const { table } = relation;
+  const { table, splitBy, splits } = relation;
+  if (splitBy === undefined && splits === undefined) return [{ by: [] }];
   const stored = table === undefined ? undefined : await tableSize(client, table);
   const size = stored ?? (await querySize(client, relation));
   const by = await splitColumns(client, relation, size);
   const each = splitBytes ?? Math.min(Math.max(size.bytes / splitsAimedAt, splitBytesLeast), splitBytesMost);
-  const count = by.length === 0 ? 1 : (relation.splits ?? Math.max(1, Math.ceil(size.bytes / each)));
-  if (count === 1) return [{ by }];
+  const count = by.length === 0 ? 1 : (splits ?? Math.max(1, Math.ceil(size.bytes / each)));
+  // A script reads its splits in turn, so it would gain nothing for their different snapshots.
+  if (count === 1 || isInScript()) return [{ by }];
   if (by[0] === byPlace) return pageRanges(size.pages, count);
   const share = Math.min(1, sampleKeysMax / size.rows);
   const hasPages = isStored(size.kind);
