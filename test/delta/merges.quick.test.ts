@@ -46,22 +46,29 @@ describe("a sync", () => {
   );
 
   it.each([
-    [true, [1, 2, 3], "sync deletes nothing"],
-    [false, [1, 2], "With keepIfSkipped: true"],
-  ])("in a job reports a skipped row, with keepIfSkipped: %s", async (keepIfSkipped, ids, text) => {
-    const project = await stocked();
-    project.define(
-      "jsonLines()",
-      `t: rows.write(delta(${JSON.stringify({ fields, sync: "id", keepIfSkipped })}))`,
-    );
-    const { warnings } = await project.runOn([...books(1, 2), { id: 3 }], { skipBadRecords: 1 });
-    expect(await columnOf(project.table, "id")).toEqual(ids);
-    expect(warnings.join()).toContain(text);
-  });
+    [undefined, [1, 2, 3]],
+    [true, [1, 2, 3]],
+    [false, [1, 2]],
+  ])(
+    "in a job keeps the row of a skipped record, unless keepIfSkipped is false: %s",
+    async (keepIfSkipped, ids) => {
+      const project = await stocked();
+      project.define(
+        "jsonLines()",
+        `t: rows.write(delta(${JSON.stringify({ fields, sync: "id", keepIfSkipped })}))`,
+      );
+      const { warnings } = await project.runOn([...books(1, 2), { id: 3 }], { skipBadRecords: 1 });
+      expect(await columnOf(project.table, "id")).toEqual(ids);
+      expect(warnings.join().includes("keepIfSkipped: false")).toBe(keepIfSkipped !== false);
+    },
+  );
 
-  it("replaces the groups of new files beside a skipped one, which a later run loads", async () => {
+  it.each([
+    [{}, [1, 2, 3, 9]],
+    [{ keepIfSkipped: false }, [1, 2, 9]],
+  ])("deletes beside a skipped new file only if it is told to: %o", async (more, ids) => {
     const project = await stocked();
-    const format = delta({ fields, sync: "id", within: "shelf" });
+    const format = delta({ fields, sync: "id", within: "shelf", ...more });
     const load = () =>
       from(project.input, newFiles(jsonLines({ fields }))).save(project.table, format, {
         ...append,
@@ -69,10 +76,10 @@ describe("a sync", () => {
       });
     project.put("a.jsonl", books(1, 2));
     project.put("b.jsonl", ["{cut"]);
-    expect((await load()).warnings.join()).toContain("although 1 bad file was skipped");
+    await load();
     project.put("b.jsonl", [{ id: 9, shelf: "b" }]);
     await load();
-    expect(await columnOf(project.table, "id")).toEqual([1, 2, 9]);
+    expect(await columnOf(project.table, "id")).toEqual(ids);
   });
 
   it("warns of a compressed file without any bytes", async () => {
@@ -132,10 +139,14 @@ describe("a field that no row has", () => {
     expect(await columnOf(table, "note")).toEqual([null, null, "n3"]);
   });
 
-  it.each(["update", "sync", "upsert"])("is reported by %s if it is always undefined", async (mode) => {
+  it.each(["update", "sync", "upsert"])("is refused by %s if it is always undefined", async (mode) => {
     const { table } = await stocked();
-    const save = () => from(moved({ note: undefined })).save(table, delta({ fields, [mode]: "id" }), append);
-    expect((await save()).warnings.join()).toMatch(/a value in the field "note".*erases/);
+    const save = (more: object = {}) =>
+      from(moved({ note: undefined })).save(table, delta({ fields, [mode]: "id", ...more }), append);
+    await expect(save()).rejects.toThrow(/a value in the field "note".*eraseMissing: true/);
+    expect(await columnOf(table, "note")).toEqual(["n1", "n2", "n3"]);
+    expect((await save({ eraseMissing: true })).warnings).toEqual([]);
+    expect(await columnOf(table, "note")).toEqual([null, null, null]);
     expect((await save()).warnings).toEqual([]);
   });
 
@@ -144,19 +155,21 @@ describe("a field that no row has", () => {
     await from(moved({ note: null })).save(join(dir, "nulls"), delta({ fields }));
     await from(join(dir, "nulls"), delta({ fields }))
       .orderBy("id")
-      .save(table, delta({ fields, update: "id" }));
+      .save(table, delta({ fields, update: "id", eraseMissing: true }));
     expect(await columnOf(table, "note")).toEqual([null, null, null]);
   });
 
   it.each([{ upsert: "id" }, { sync: "id" }] as const)(
-    "is refused if misspelled, and reported if it erases values: %o",
+    "is refused if it would erase values: %o",
     async (key) => {
       const { table } = await stocked();
       const warningsOf = async (rows: object[]): Promise<string> =>
         (await from(rows).save(table, delta({ fields, ...key }), append)).warnings.join();
       await expect(warningsOf(moved({ Note: "x" }))).rejects.toThrow('"note" (found "Note")');
+      await expect(warningsOf(moved())).rejects.toThrow(/"note".*would erase.*use update/);
       expect(await columnOf(table, "note")).toEqual(["n1", "n2", "n3"]);
-      expect(await warningsOf(moved())).toMatch(/"note".*erases its stored values/);
+      expect(await warningsOf([...books(1, 2, 3), ...moved({ id: 4 }).slice(0, 1)])).toBe("");
+      expect(await warningsOf(moved({ note: null }))).toBe("");
       expect(await warningsOf(moved({ shelf: "c" }))).toBe("");
     },
   );

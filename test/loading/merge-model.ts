@@ -63,7 +63,7 @@ export function drawTrial(draws: Draws, isPostgres: boolean): Trial {
   const options: MergeOptions = {
     [mode]: "id",
     ...(mode === "sync"
-      ? { maxDeleted: 1, ...(has() && { within: "doc" }), ...(has() && { keepIfSkipped: true }) }
+      ? { maxDeleted: 1, ...(has() && { within: "doc" }), ...(has() && { keepIfSkipped: draws.oneIn(3) }) }
       : { ...(has() && { newer: "v" }), ...(draws.oneIn(2) && { deleteIf: "gone" }) }),
     ...(isPostgres && has() && { commitEvery: 1 + draws.below(4) }),
   };
@@ -107,9 +107,12 @@ function reasonsToKeep(trial: Trial, old: Row, isDeleted: boolean): readonly Reg
   const isMissing = isDeleted && options.sync !== undefined;
   const hasChild = trial.onDelete && old.id % 2 === 0 && trial.stored.some(({ id }) => id === old.id);
   return [
-    isMissing && (skipsFile || (skipsRecord && options.keepIfSkipped)) && /sync deletes nothing/,
+    isMissing && (skipsFile || (skipsRecord && options.keepIfSkipped !== false)) && /sync deletes nothing/,
     isMissing && skipsRecord && hasChild && /has kept .*child/,
-    trial.readsTarget && old.note === "edited" && (isMissing || options.keepEdits) && /has left alone/,
+    trial.readsTarget &&
+      old.note === "edited" &&
+      (isMissing || (options.keepEdits !== false && !options.newer)) &&
+      /has left alone/,
     trial.locked.includes(old.id) && /row-level security/,
   ].flatMap((reason) => reason || []);
 }
@@ -125,9 +128,6 @@ export function checkRows(
     const reasons = old === undefined || isSame(old, row) ? [] : reasonsToKeep(trial, old, row === undefined);
     expect(after.rows.get(id), `row ${id}`).toEqual(reasons.length > 0 ? old : row);
     if (reasons.length > 0) expect(text).toMatch(new RegExp(reasons.map(({ source }) => source).join("|")));
-    else if (old && !row && trial.options.sync && trial.skipsRecord) expect(text).toContain("keepIfSkipped");
-    if (trial.readsTarget && old?.note === "edited" && !isSame(old, after.rows.get(id)))
-      expect(text).toContain("keepEdits: true");
   }
   expect(Number(/also \w+ (\d+) rows? of \S*child/.exec(text)?.[1] ?? 0), text).toBe(
     before.children - after.children,

@@ -1,12 +1,19 @@
-/** A write by key changes only the rows that the job asks for, or else reports them. `psql` plays the other programs. */
+/** A write by key changes only the rows that the job asks for, or else is refused. `psql` plays the other programs. */
 import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { from, jsonLines } from "fanfold";
-import { type PostgresOptions, type PostgresSinkOptions, postgres, postgresSink } from "fanfold/postgres";
+import { from, jsonLines, type TransactionalSink } from "fanfold";
+import {
+  type PostgresOptions,
+  type PostgresRow,
+  type PostgresSinkOptions,
+  postgres,
+  postgresSink,
+} from "fanfold/postgres";
 import pg from "pg";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { Project } from "../loading/project.js";
 import { hasPostgres, PostgresServer, psql } from "./postgres-server.js";
+import { jobOf } from "./steps.js";
 
 type Options = Partial<PostgresSinkOptions>;
 type Row = Readonly<Record<string, unknown>>;
@@ -31,7 +38,7 @@ const withoutLast = ({ sync }: Options) => [
 describe.skipIf(!hasPostgres)("a write by key to PostgreSQL", () => {
   let server: PostgresServer;
   beforeAll(async () => {
-    server = await PostgresServer.start({ fsync: "off" });
+    server = await PostgresServer.start({ fsync: "off", max_prepared_transactions: "4" });
     vi.stubEnv("DATABASE_URL", server.url);
     vi.stubEnv("CLERK", `${server.url}${server.url.includes("?") ? "&" : "?"}options=-crole%3Dclerk`);
     await server.query(
@@ -71,23 +78,20 @@ describe.skipIf(!hasPostgres)("a write by key to PostgreSQL", () => {
       early.query("COMMIT; UPDATE t SET v = null WHERE id = 3; INSERT INTO t VALUES (5, 'new')"),
     )
       .map(upper)
-      .save(sink({ ...mode, keepEdits: true }));
+      .save(sink(mode));
     expect(stored()).toBe("1A 2early 3 4SEEN 5new");
     expect(warnings).toEqual(texts(`left alone ${mode.sync ? 3 : 2} rows, such as (id)=(2)`));
     if (!mode.upsert) expect(counters).toMatchObject({ ...none, updated: 2, outdated: 2 });
   });
 
-  it.each(modes)("finishes the rows that it has claimed, and warns: %o", async (mode) => {
+  it.each(modes)("finishes the rows that it has claimed with keepEdits: false: %o", async (mode) => {
     const { warnings } = await readDuring(() =>
       sql("UPDATE t SET v = 'claimed' WHERE id < 3; INSERT INTO t VALUES (5, 'new')"),
     )
       .map(upper)
-      .save(sink(mode));
+      .save(sink({ ...mode, keepEdits: false }));
     expect(stored()).toBe("1A 2B 3C 4D 5new");
-    expect(warnings).toEqual([
-      ...(mode.sync ? texts("left alone 1 row, such as (id)=(5)") : []),
-      expect.stringMatching(/has written 2 rows, such as \(id\)=\(1\).*keepEdits: true.*newer/),
-    ]);
+    expect(warnings).toEqual(mode.sync ? texts("left alone 1 row, such as (id)=(5)") : []);
     const again = await readDuring(() => undefined)
       .map(upper)
       .save(sink(mode));
@@ -96,15 +100,19 @@ describe.skipIf(!hasPostgres)("a write by key to PostgreSQL", () => {
 
   it.each<[Options, string, string[]]>([
     [{ sync: true, keepEdits: true }, "1A 2B 3late 4late", ["left alone 2 rows, such as (id)=(3), (4)"]],
-    [{ sync: true }, "1A 2B 3C 4late", ["left alone 1 row", "has written 1 row"]],
-    [{ update: true, deleteIf: "gone" }, "1A 2B 3C", ["has written or deleted 2 rows"]],
-  ])("keeps edits only with keepEdits, even if it writes all columns: %o", async (options, rows, parts) => {
-    const { warnings } = await readDuring(() => sql("UPDATE t SET v = 'late' WHERE id > 2"))
-      .filter(({ id }) => !options.sync || id < 4)
-      .map((row) => ({ ...row, ...upper(row), ...(row.id === 4 && { gone: true }) }))
-      .save(sink(options));
-    expect([stored(), warnings]).toEqual([rows, texts(...parts)]);
-  });
+    [{ sync: true, keepEdits: false }, "1A 2B 3C 4late", ["left alone 1 row"]],
+    [{ update: true, deleteIf: "gone" }, "1A 2B 3late 4late", ["left alone 2 rows"]],
+    [{ update: true, deleteIf: "gone", keepEdits: false }, "1A 2B 3C", []],
+  ])(
+    "keeps edits unless keepEdits is false, even if it writes all columns: %o",
+    async (options, rows, parts) => {
+      const { warnings } = await readDuring(() => sql("UPDATE t SET v = 'late' WHERE id > 2"))
+        .filter(({ id }) => !options.sync || id < 4)
+        .map((row) => ({ ...row, ...upper(row), ...(row.id === 4 && { gone: true }) }))
+        .save(sink(options));
+      expect([stored(), warnings]).toEqual([rows, texts(...parts)]);
+    },
+  );
 
   it("says where keepEdits cannot work", async () => {
     sql(`CREATE VIEW shown AS TABLE t;
@@ -116,12 +124,129 @@ describe.skipIf(!hasPostgres)("a write by key to PostgreSQL", () => {
         .save(sink({ ...options, table }));
     await expect(run("SELECT * FROM hidden()")).rejects.toThrow("no valid postgres() input that reads t");
     await expect(run("SELECT * FROM t", "shown")).rejects.toThrow("cannot see the changes of shown");
-    const ofOlderEngine = { jobId: "old", jobName: "old", output: "rows", params: {} };
-    await expect(sink(options).check!(ofOlderEngine)).rejects.toThrow("0.7.0 or later");
+    const copied = { jobId: "old", jobName: "old", output: "rows", params: {} };
+    await expect(sink(options).check!(copied)).rejects.toThrow("not a copy");
     expect(() => sink({ ...options, newer: "extra" })).toThrow("keepEdits needs");
     expect(sink({ keepEdits: true })).toMatchObject({ warnings: texts("keepEdits needs") });
     expect(stored()).toBe("1a 2b 3c 4d");
-    expect((await run("SELECT id FROM t")).warnings).toEqual(texts("guards only the columns"));
+    expect((await run("SELECT id FROM t")).warnings).toEqual([]);
+  });
+
+  it("keeps edits behind a sink that wraps it", async () => {
+    const inner = sink({ update: true });
+    const wrapper: TransactionalSink<PostgresRow> = {
+      check: (transaction) => inner.check!(transaction),
+      prepare: (transaction, rows) => inner.prepare(transaction, rows),
+      commit: (transaction) => inner.commit(transaction),
+      abort: (transaction) => inner.abort(transaction),
+    };
+    await readDuring(() => sql("UPDATE t SET v = 'late' WHERE id = 2"))
+      .map(upper)
+      .save(wrapper);
+    expect(stored()).toBe("1A 2late 3C 4D");
+  });
+
+  it.each<Options>([{ upsert: true }, { sync: true }])(
+    "does not drop the rows of a run that cannot be repeated: %o",
+    async (mode) => {
+      const run = (once: string, change: string, more: Options = {}) =>
+        readDuring(() => sql(change))
+          .map(upper)
+          .save(sink({ ...mode, ...more }), { once, name: "upper" });
+      const edit = "UPDATE t SET v = 'late' WHERE id = 2";
+      await expect(run("a", edit)).rejects.toThrow(/would leave out 1 row.*keepEdits: true/);
+      expect(stored()).toBe("1a 2late 3c 4d");
+      await run("a", "INSERT INTO t VALUES (5, 'new')");
+      expect(stored()).toBe("1A 2LATE 3C 4D 5new");
+      await run("b", edit, { keepEdits: true });
+      expect(stored()).toBe("1A 2late 3C 4D 5NEW");
+    },
+  );
+
+  it.each<Options>([{ update: "id" }, { replace: true }])(
+    "refuses to write back through a view, which hides changes: %o",
+    async (mode) => {
+      sql("CREATE VIEW shown AS TABLE t");
+      const run = (more: Options) =>
+        readDuring(() => undefined)
+          .map(upper)
+          .save(sink({ table: "shown", ...mode, ...more }));
+      await expect(run({})).rejects.toThrow(/cannot see the changes of shown.*keepEdits: false/);
+      expect(stored()).toBe("1a 2b 3c 4d");
+      await run({ keepEdits: false });
+      expect(stored()).toBe("1A 2B 3C 4D");
+    },
+  );
+
+  it("fills a column through a view, if it has not read that column", async () => {
+    sql("CREATE VIEW shown AS TABLE t");
+    await readDuring(() => undefined, { query: "SELECT id FROM shown" })
+      .map(({ id }) => ({ id, v: "x" }))
+      .save(sink({ table: "shown", update: "id" }));
+    expect(stored()).toBe("1x 2x 3x 4x");
+  });
+
+  it.each([false, true])(
+    "replaces its own input only if nothing was written meanwhile, with staging: %s",
+    async (staging) => {
+      const run = (change: string, more: Options = {}) =>
+        readDuring(() => sql(change))
+          .map(upper)
+          .save(sink({ replace: true, staging, ...more }));
+      await expect(run("INSERT INTO t VALUES (5, 'new')")).rejects.toThrow(
+        /changed or inserted.*keepEdits: false/,
+      );
+      expect(stored()).toBe("1a 2b 3c 4d 5new");
+      await run("BEGIN; INSERT INTO t VALUES (6); ROLLBACK; SELECT FROM t FOR UPDATE");
+      expect(stored()).toBe("1A 2B 3C 4D 5NEW");
+      await run("INSERT INTO t VALUES (6)", { keepEdits: false });
+      expect(stored()).toBe("1A 2B 3C 4D 5NEW");
+    },
+  );
+
+  it("refuses a replacement whose commit waits for an edit", async () => {
+    const [job, replacing] = [
+      { ...jobOf(), sources: [postgres({ table: "t" }).reader] },
+      sink({ replace: true, staging: true }),
+    ];
+    await replacing.check!(job);
+    await replacing.prepare(job, [{ id: 1, v: "x" }]);
+    const other = await application("SELECT FROM t WHERE id = 2 FOR UPDATE; SAVEPOINT s");
+    const commit = Promise.resolve(replacing.commit(job)).catch((error: unknown) => error);
+    await vi.waitUntil(
+      async () => (await server.query("SELECT pid FROM pg_locks WHERE NOT granted")).length > 0,
+      60_000,
+    );
+    await other.query("UPDATE t SET v = 'late' WHERE id = 2; COMMIT");
+    expect(await commit).toMatchObject({ code: "OUTPUT_CONFLICT" });
+    expect([stored(), sql("SELECT relname FROM pg_class WHERE relname LIKE 'fanfold_staging%'")]).toEqual([
+      "1a 2late 3c 4d",
+      "",
+    ]);
+  });
+
+  it("replaces a partition of its own input unless that partition has changed", async () => {
+    sql("UPDATE t SET extra = id % 2");
+    const run = (change: string) =>
+      readDuring(() => sql(change))
+        .filter(({ id }) => id % 2 === 1)
+        .map((row) => ({ ...upper(row), extra: 1 }))
+        .save(sink({}), { mode: "replace-partitions", partition: { extra: "1" } });
+    await expect(run("INSERT INTO t VALUES (5, 'new', 1)")).rejects.toThrow("changed or inserted");
+    await run("INSERT INTO t VALUES (6, 'new', 0)");
+    expect(stored()).toBe("1A 2b 3C 4d 5NEW 6new");
+  });
+
+  it("replaces the rows of inheriting tables only with replaceInherited", async () => {
+    sql("CREATE TABLE history () INHERITS (t)");
+    await save([{ id: 1, v: "x" }], { replace: true });
+    sql("INSERT INTO history VALUES (7, 'h')");
+    await expect(save([{ id: 2, v: "y" }], { replace: true })).rejects.toThrow(
+      /\(history\).*replaceInherited: true/,
+    );
+    expect(stored()).toBe("1x 7h");
+    await save([{ id: 2, v: "y" }], { replace: true, replaceInherited: true });
+    expect(stored()).toBe("2y");
   });
 
   it.each(["keepIfSkiped", "keepEdit"])("refuses a sync with the misspelled option %s", (name) => {
@@ -164,13 +289,9 @@ describe.skipIf(!hasPostgres)("a write by key to PostgreSQL", () => {
     },
   );
 
-  it.each<[Options, string, string]>([
-    [{ sync: true }, "DELETE FROM t WHERE id = 2", "has inserted 1 row, such as (id)=(2)"],
-    [{ replace: true }, "INSERT INTO t VALUES (5)", "replace deletes rows of t that were changed"],
-    [{ table: "shown", update: "id" }, "UPDATE t SET v = 'late'", "overwrites any changes"],
-  ])("warns of a later change that it cannot keep: %o", async (options, change, text) => {
-    sql("CREATE VIEW shown AS TABLE t");
-    expect((await readDuring(() => sql(change)).save(sink(options))).warnings).toEqual(texts(text));
+  it("warns that a sync may have inserted a deleted row again", async () => {
+    const { warnings } = await readDuring(() => sql("DELETE FROM t WHERE id = 2")).save(sink({ sync: true }));
+    expect(warnings).toEqual(texts("has inserted 1 row, such as (id)=(2)"));
   });
 
   it.each(deleting)("reports what foreign keys do, and spares a history table: %o", async (mode) => {
@@ -208,8 +329,9 @@ describe.skipIf(!hasPostgres)("a write by key to PostgreSQL", () => {
 
   it.each<[string, Options, string, string]>([
     ["bad.jsonl.gz", { maxDeleted: 0 }, "1x 2b 3c 4d 5x", "deletes nothing"],
-    ["bad.jsonl", { keepIfSkipped: true, commitEvery: 1 }, "1x 2b 3c 4d 5x 6x", "deletes nothing"],
-    ["bad.jsonl", {}, "1x 3c 5x 6x", "rows of posts"],
+    ["bad.jsonl", { commitEvery: 1 }, "1x 2b 3c 4d 5x 6x", "deletes nothing"],
+    ["bad.jsonl", {}, "1x 2b 3c 4d 5x 6x", "keepIfSkipped: false"],
+    ["bad.jsonl", { keepIfSkipped: false }, "1x 3c 5x 6x", "rows of posts"],
   ])("keeps rows after skipping in %s: %o", async (file, options, rows, text) => {
     sql("CREATE TABLE posts (author int REFERENCES t ON DELETE CASCADE); INSERT INTO posts VALUES (3)");
     const folder = dirname(
@@ -267,16 +389,43 @@ describe.skipIf(!hasPostgres)("a write by key to PostgreSQL", () => {
 
   it.each(modes)("does not take a field that no row has for null: %o", async (mode) => {
     const ids = [1, 2, 3, 4];
-    const kept = await save(
+    const listed = save(
       ids.map((id) => ({ id })),
       { ...mode, columns: ["id", "v", "extra"] },
     );
-    expect([stored(), kept.warnings]).toEqual(["1a 2b 3c 4d", texts("no row has the field v")]);
-    const erased = await save(
-      ids.map((id) => ({ id, v: undefined })),
-      mode,
-    );
-    expect([stored(), erased.warnings]).toEqual(["1 2 3 4", texts("erased that column in 4 rows")]);
+    if (mode.update) expect((await listed).warnings).toEqual(texts("no row has the field v"));
+    else await expect(listed).rejects.toThrow(/the field v.*4 rows.*columns/);
+    const unset = ids.map((id) => ({ id, v: undefined }));
+    await expect(save(unset, mode)).rejects.toThrow(/the field v.*eraseMissing: true/);
+    expect(stored()).toBe("1a 2b 3c 4d");
+    expect([(await save(unset, { ...mode, eraseMissing: true })).warnings, stored()]).toEqual([
+      [],
+      "1 2 3 4",
+    ]);
+  });
+
+  it.each(modes)(
+    "takes rows that leave a column out, give it null, or have no value to erase: %o",
+    async (mode) => {
+      const saved = async (rowOf: (id: number) => Row) => [
+        (
+          await save(
+            [1, 2, 3, 4].map((id) => ({ id, ...rowOf(id) })),
+            mode,
+          )
+        ).warnings,
+        stored(),
+      ];
+      expect(await saved(() => ({ extra: undefined }))).toEqual([[], "1a 2b 3c 4d"]);
+      expect(await saved((id) => ({ v: id === 4 ? "x" : undefined }))).toEqual([[], "1 2 3 4x"]);
+      expect(await saved(() => ({ v: null }))).toEqual([[], "1 2 3 4"]);
+    },
+  );
+
+  it("refuses a pipelined batch that would erase a column", async () => {
+    const rows = from([{ id: 1, v: undefined }]).pipelined();
+    await expect(rows.save(sink({ update: true, commitEvery: 1 }))).rejects.toThrow("eraseMissing: true");
+    expect(stored()).toBe("1a 2b 3c 4d");
   });
 
   it("leaves generated columns to the server, and says how to move a sequence", async () => {

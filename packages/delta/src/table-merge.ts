@@ -105,7 +105,7 @@ export class TableMerge {
   /**
    * Checks the result, if it holds for this version.
    *
-   * @throws `LIMIT_EXCEEDED` if it deletes more than a sync may, `VALUE_UNSUPPORTED` if a misspelled field erases values
+   * @throws `LIMIT_EXCEEDED` if it deletes more than a sync may, `VALUE_UNSUPPORTED` if a field that no row has erases values
    */
   async check(snapshot: Snapshot): Promise<void> {
     if (this.#losses.refusal !== undefined && this.#holdsFor(snapshot)) throw this.#losses.refusal;

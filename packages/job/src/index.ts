@@ -424,6 +424,7 @@ export {
   type SinkState,
   sinkExtension,
   sinkWarner,
+  withHiddenFields,
 } from "./transactional-sink.js";
 export { hasFields, hasToJson, isBuiltInValue } from "./values/built-in-values.js";
 export { copyOf, fieldsBesideElements } from "./values/copy-of.js";

@@ -112,6 +112,8 @@ export interface SinkExtension {
   readonly replacesAll?: boolean;
   /** Set if the sink honours `once` and `partition`. Those of earlier releases ignore them. */
   readonly knowsRuns?: true;
+  /** Set if a sync deletes nothing after a skipped record by default. In stored code of 0.10.0, only a skipped file has that effect. */
+  readonly keepsSkipped?: true;
   /** Runs in place of `check`. @throws also if the job loads new files, and the sink could not take each exactly once */
   open(transaction: LoadingTransaction, loadsFiles: boolean): Promise<SinkState>;
   /** Runs in place of `commit`. Each call of `onProgress` starts the step's time limit again. */
@@ -120,6 +122,15 @@ export interface SinkExtension {
   readonly flow?: (transaction: PipelinedTransaction, first: unknown) => SinkFlow | undefined;
   /** Returns a function that throws for a row that the sink is certain to refuse. It needs no connection. */
   rowCheck(description: string): (row: unknown) => void;
+}
+
+/** Returns a custom sink's transaction. The sink may pass it on to a built-in one, which needs the hidden fields to protect stored rows. */
+export function withHiddenFields(
+  transaction: SinkTransaction,
+  fields: Pick<LoadingTransaction, "skipped" | "sources" | "warn">,
+): SinkTransaction {
+  const hidden = Object.entries(fields).map(([name, value]) => [name, { value }]);
+  return Object.defineProperties({ ...transaction }, Object.fromEntries(hidden));
 }
 
 export function extensionOf(sink: object | undefined): SinkExtension | undefined {

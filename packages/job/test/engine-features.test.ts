@@ -4,7 +4,7 @@ import { delta, engineFeatures, forEngine, xlsx } from "../src/index.js";
 const fields = { sku: "string" } as const;
 
 it.each(["sync", "update"])("an engine without %s may read the table, but not write it", (mode) => {
-  const table = delta({ fields, [mode]: "sku" });
+  const table = delta({ fields, [mode]: "sku", ...(mode === "sync" && { keepIfSkipped: false }) });
   for (const engine of [undefined, { features: ["something else"] }]) {
     expect(forEngine(table, engine).reader).toBe(table.reader);
     expect(() => forEngine(table, engine).writer).toThrow(`delta({ ${mode} }) needs Fanfold 0.6.0`);

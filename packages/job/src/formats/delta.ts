@@ -29,8 +29,10 @@ export interface DeltaOptions<F extends NestedColumns> {
   readonly within?: (keyof F & string) | readonly (keyof F & string)[];
   /** With `sync`: the largest share of the table's rows to delete, from 0 to 1. Beyond it, the job fails. Default: 0.5. */
   readonly maxDeleted?: number;
-  /** With `sync`: deletes nothing in a run that has skipped any input. By default, only a skipped file outside `newFiles()` has that effect. */
+  /** With `sync`: deletes nothing in a run that has skipped any input. `false` deletes in spite of skipped records, or skipped files of `newFiles()`. Default: true. */
   readonly keepIfSkipped?: boolean;
+  /** With `upsert`, `update` or `sync`: lets a field in which no row has a value erase stored values. By default, that fails the job, unless the rows give `null`. */
+  readonly eraseMissing?: boolean;
   /**
    * With `upsert` or `update`: a stored row is replaced or deleted only if this column of the new row is not smaller. Among the job's
    * rows with one key, the greatest wins. Without it, a repeated key fails the job.
@@ -64,6 +66,7 @@ const deltaOptions: OptionNames<DeltaOptions<NestedColumns>> = {
   within: [],
   maxDeleted: [],
   keepIfSkipped: [],
+  eraseMissing: [],
   newer: ["sequenceBy"],
   deleteIf: ["deleteWhen"],
   addColumns: ["mergeSchema"],
@@ -196,7 +199,9 @@ function upsertOf(options: GivenOptions, fields: readonly ColumnSpec[]): UpsertS
     ...((mode === "update" || mode === "sync") && { mode }),
     ...(within.length > 0 && { within }),
     ...(maxDeleted !== undefined && { maxDeleted }),
-    ...(mode === "sync" && options.keepIfSkipped && { keepIfSkipped: true }),
+    // It is spelled out for commands and workers of 0.10.0, whose default is false.
+    ...(mode === "sync" && { keepIfSkipped: options.keepIfSkipped ?? true }),
+    ...(options.eraseMissing && { eraseMissing: true }),
   };
 }
 

@@ -356,7 +356,9 @@ export interface UpsertSpec {
   readonly mode?: "update" | "sync";
   readonly within?: readonly string[];
   readonly maxDeleted?: number;
-  readonly keepIfSkipped?: true;
+  /** Absent in stored jobs of 0.10.0 and earlier, and then true. */
+  readonly keepIfSkipped?: boolean;
+  readonly eraseMissing?: true;
   readonly key: readonly string[];
   readonly newer?: string;
   readonly deleteIf?: string;

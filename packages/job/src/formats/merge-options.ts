@@ -13,7 +13,12 @@ export function mergeCounters(output: string, counts: MergeCounts): Record<strin
 }
 
 type Given = Readonly<
-  Partial<Record<MergeMode | "within" | "maxDeleted" | "keepIfSkipped" | "newer" | "deleteIf", unknown>>
+  Partial<
+    Record<
+      MergeMode | "within" | "maxDeleted" | "keepIfSkipped" | "eraseMissing" | "newer" | "deleteIf",
+      unknown
+    >
+  >
 >;
 
 /** An empty input must not empty a table. */
@@ -59,6 +64,7 @@ export function mergeOptionsProblem(options: Given): string | undefined {
   const [mode, other] = modesOf(options);
   const { within, maxDeleted, newer, deleteIf } = options;
   if (other !== undefined) return `${mode} and ${other} cannot be used together: choose one`;
+  if (typeof (options.eraseMissing ?? false) !== "boolean") return "eraseMissing must be true or false";
   if (mode !== "sync")
     return (within ?? maxDeleted) === undefined
       ? undefined

@@ -9,6 +9,7 @@ import { quotedText } from "../server/quoting.js";
 import { codeOf, translated } from "../server/server-errors.js";
 import { PostgresError } from "../server/server-options.js";
 import { beginWriting, type Entry, endEarlierSessions, isPrepared, lockNotAvailable } from "./ledger.js";
+import { changedSinceRead } from "./replacement.js";
 import type { SinkSession } from "./staging-tables.js";
 import { TableTurn } from "./table-turn.js";
 
@@ -112,10 +113,10 @@ async function commitPart(
       await client.query("ROLLBACK");
       return "blocked";
     }
-    if (code === "OUTPUT_CONFLICT") {
+    if (code === "OUTPUT_CONFLICT" || code === changedSinceRead) {
       await client.query("ROLLBACK");
       await staging.drop(entry);
-      throw error;
+      throw code === changedSinceRead ? new FanfoldError("OUTPUT_CONFLICT", (error as Error).message) : error;
     }
     // If the connection is lost, other jobs notice the silence instead.
     if (before !== undefined) await noteFailure(session, entry, staged.target).catch(() => undefined);

@@ -30,7 +30,7 @@ export async function markOwnInput(
   }: { readonly transaction: LoadingTransaction; readonly options: PostgresSinkOptions },
 ): Promise<void> {
   const { upsert, update, sync, replace, newer } = options;
-  if (!(upsert || update || sync || replace) || newer !== undefined) return;
+  if (!(upsert || update || sync || replace || transaction.partition) || newer !== undefined) return;
   const [table, all] = [quotedName(options.table), await tablesReadBy(transaction)];
   if (all.length === 0) return;
   const { rows } = await client.query<{ ids: number[]; columns: string[] }>(

@@ -21,10 +21,9 @@ import { noteOwner, settleLeftovers } from "./leftovers.js";
 import { abortOutput, batchPauseMsAfter, batchSettings, batchTriesMax, isBlocked } from "./outcomes.js";
 import { type ReadGuard, readGuardOf } from "./read-guard.js";
 import { rowStream } from "./row-stream.js";
-import { unsetFields } from "./safeguard-rules.js";
 import { warningsOf } from "./safeguards.js";
 import type { PostgresSinkOptions } from "./sink-options.js";
-import { type MergeProgress, mergeAll, noCounts } from "./staged-merge.js";
+import { checkErasures, type MergeProgress, mergeAll, noCounts } from "./staged-merge.js";
 import type { SinkSession } from "./staging-tables.js";
 import { TableTurn } from "./table-turn.js";
 import type { TargetTable } from "./target-table.js";
@@ -154,17 +153,15 @@ export class PipelinedWrite implements SinkFlow {
       : before.unset;
     const staged = { staging, given, unset: unset ?? [] };
     const surplus = await admitKeys(client, table, tables.nameOf(entry), staged);
+    await checkErasures(client, table, staged);
     this.#warn(await sequenceWarnings(client, table, { written: staging, given }));
     await guard(client, staging);
     const merged = await mergeAll(client, table, staged, before);
     await guard(client, staging);
     await client.query(`DROP TABLE ${staging}`);
-    const findings = { ...merged.findings };
-    const nowSet = before.unset?.filter((name) => !staged.unset.includes(name)) ?? [];
-    for (const { text } of unsetFields(table, { ...staged, unset: nowSet })) delete findings[text];
     return {
       counts: without(merged.counts, surplus),
-      findings,
+      findings: merged.findings ?? {},
       unset,
       taken: before.taken + rows.length,
       isDone: false,

@@ -18,10 +18,14 @@ export function textOf(column: string): string {
   return `ROW(present.${column})::text`;
 }
 
-/** Returns the condition that the row `present` was written after the mark. `xmin` has 32 bits, and wraps around. */
-export function isWrittenSince({ next, open }: ReadMark): string {
+/**
+ * Returns the condition that the row `present` was written after the mark. `xmin` has 32 bits, and wraps around.
+ *
+ * @param margin how many transactions after the statement's snapshot count too. Only rows that are not locked yet need one.
+ */
+export function isWrittenSince({ next, open }: ReadMark, margin = 0): string {
   const writer = "present.xmin::text::bigint";
-  return `(((${writer} - ${next}) & 4294967295) < (SELECT txid_snapshot_xmax(txid_current_snapshot()) - ${next})
+  return `(((${writer} - ${next}) & 4294967295) < (SELECT txid_snapshot_xmax(txid_current_snapshot()) - ${next} + ${margin})
     AND age(present.xmin) <> 0 OR ${writer} = ANY (${quotedText(open)}::bigint[]))`;
 }
 

@@ -18,7 +18,7 @@ interface Copying {
 export interface RowStream extends Copying {
   /** After `copyTo` of a write by key: the columns for which every row has `undefined`, or no field. */
   readonly unset: readonly string[];
-  /** Those of `unset` for which no row has a field. They must not be written. */
+  /** Those of `unset` for which no row has a field. */
   readonly absent: readonly string[];
 }
 

@@ -1,8 +1,9 @@
-/** Decides which rows a write by key must leave alone, and what it must report. A plain table and job need no query for that. */
+/** Decides which rows a write by key must leave alone, and what it must refuse or report. A plain table and job need no query for that. */
 import { skippedSyncWarning, syncMayDelete } from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedIdentifier, quotedText } from "../server/quoting.js";
 import { isWrittenSince, mayBeEdited } from "./read-mark.js";
+import { unseenChangesError } from "./replacement.js";
 import type { Probe, Safeguards } from "./safeguards.js";
 import {
   assigned,
@@ -48,7 +49,7 @@ export async function withReach(client: Client, table: TargetTable, staging: str
 
 /** @param table the result of `withSyncFlag` */
 export function safeguardsOf(table: TargetTable, rows: StagedRows): Safeguards {
-  const [{ merge, deleteIf }, edits] = [table, [...keptEdits(table, rows), ...lostEdits(table, rows)]];
+  const [{ merge, deleteIf }, edits] = [table, keptEdits(table, rows)];
   // A batch needs no order, because it gives way. Without locks, though, a concurrent change would look like a blocked row.
   const locksDue = merge !== undefined && (merge.commitEvery === undefined || mayBlock(table));
   const locked = edits.length > 0 ? "true" : locksDue ? isDue(table, rows.given) : undefined;
@@ -80,9 +81,9 @@ export function syncProbesOf(table: TargetTable, rows: StagedRows): readonly Pro
       hasStored(table, `${isGone} AND ${isInherited(table)}`),
       `${mergeText(table)} does not delete from the tables that inherit from it (${heirs!.names}), and has kept {rows}.`,
     );
-  const warning = skippedSyncWarning(name, skipped, merge!.keepIfSkipped);
-  if (!syncMayDelete(skipped, merge!.keepIfSkipped)) keep(isGone, `${warning} It has kept {rows}.`);
-  else if (warning !== undefined) {
+  if (!syncMayDelete(skipped, merge!.keepIfSkipped))
+    keep(isGone, `${skippedSyncWarning(name, skipped!)} It has kept {rows}.`);
+  else if (skipped !== undefined && skipped.records + skipped.files > 0) {
     // A later run brings back a skipped row, but not the rows that referred to it.
     for (const { table: other, pairs } of table.dependents.filter(({ isDirect }) => isDirect)) {
       const isReferred =
@@ -94,9 +95,8 @@ export function syncProbesOf(table: TargetTable, rows: StagedRows): readonly Pro
         `${mergeText(table)} has kept {rows}, because bad records were skipped, and a foreign key would also delete or change rows of ${other}. Repair the input, and run the job again.`,
       );
     }
-    probes.push(finding(table, isGone, `${warning} That concerns {rows}.`));
   }
-  if (read?.rows !== undefined && table.hasVersions) {
+  if (read?.rows !== undefined && table.hasVersions && table.keepEdits !== false) {
     const hasLostRows = `(SELECT count(*) FROM ${table.sqlName} present WHERE NOT ${isWrittenSince(read)}) < ${read.rows}`;
     probes.push(
       finding(
@@ -129,79 +129,89 @@ export function blockedText(table: TargetTable): string {
   return `${causes.join(" or ")} has kept ${mergeText(table)} from writing or deleting {rows}.`;
 }
 
-/** Returns the conditions under which a write can undo a later change of the row `present`, and which of those writes are left out. */
-function editRisks(
-  table: TargetTable,
-  { given }: StagedRows,
-): Readonly<Record<"kept" | "lost", readonly string[]>> {
-  const { read, deleteIf } = table;
-  if (read === undefined) return { kept: [], lost: [] };
+/**
+ * Returns the conditions under which a write would undo a later change of the row `present`, and must be left out.
+ *
+ * @throws `PostgresError` if there are any, and the table does not show its changes
+ */
+function editRisks(table: TargetTable, { given }: StagedRows): readonly string[] {
+  const { read, deleteIf, keepEdits, hasVersions, merge } = table;
+  if (read === undefined) return [];
+  const deletions = deleteIf === undefined ? [] : [isDeleted(table)];
+  // The job has not asked to delete a row that it has never seen.
+  if (keepEdits === false) return merge?.mode === "sync" && hasVersions ? deletions : [];
   // A column that the job has not read cannot get an old value back.
   const overwrites = assigned(table, given)
     .filter(({ name }) => read.columns.includes(name))
     .map(({ name }) => `${isKept(table)} AND ${differs(table, [name])} AND ${mayBeEdited(read, name)}`);
-  const deletions = deleteIf === undefined ? [] : [isDeleted(table)];
-  const [all, isSync] = [[...overwrites, ...deletions], table.merge?.mode === "sync"];
-  if (!table.hasVersions) return { kept: [], lost: all };
-  if (table.keepEdits) return { kept: all, lost: [] };
-  return isSync ? { kept: deletions, lost: overwrites } : { kept: [], lost: all };
+  const risks = [...overwrites, ...deletions];
+  if (risks.length > 0 && !hasVersions) throw unseenChangesError(table);
+  return risks;
 }
 
-function isEdited(table: TargetTable, risks: readonly string[]): string {
-  return hasStored(
-    table,
-    `${table.hasVersions ? isWrittenSince(table.read!) : "true"} AND (${risks.join(" OR ")})`,
-  );
+/** Returns the condition that a staged row is left out, because its stored row has changed since the read. */
+function isEdited(table: TargetTable, rows: StagedRows): string | undefined {
+  const risks = editRisks(table, rows);
+  return risks.length === 0
+    ? undefined
+    : hasStored(table, `${isWrittenSince(table.read!)} AND (${risks.join(" OR ")})`);
 }
 
 function keptEdits(table: TargetTable, rows: StagedRows): readonly Probe[] {
-  const { kept } = editRisks(table, rows);
-  if (kept.length === 0) return [];
-  return [
-    withdrawal(table, rows, {
-      condition: isEdited(table, kept),
-      text: `${mergeText(table)} has left alone {rows}, which had been changed or inserted since the job began to read the table. Run the job again to include them. If the job or its triggers make those changes, use update without keepEdits.`,
-    }),
-  ];
+  const condition = isEdited(table, rows);
+  if (condition === undefined) return [];
+  const which = "{rows}, which had been changed or inserted since the job began to read the table";
+  const override =
+    table.keepEdits === false
+      ? ""
+      : " To overwrite them, as when the job itself makes those changes, set keepEdits: false.";
+  const kept = withdrawal(table, rows, {
+    condition,
+    text: `${mergeText(table)} has left alone ${which}. Run the job again to include them.${override}`,
+  });
+  if (!table.isLoad || table.keepEdits !== undefined) return [kept];
+  const lost = finding(
+    table,
+    table.merge?.mode === "sync" ? `${isKept(table)} AND ${condition}` : condition,
+    `${mergeText(table)} would leave out ${which}, and no later run would load them. The table is unchanged. Run the job again, or set keepEdits: true to leave such rows out, or false to overwrite them.`,
+  );
+  return [{ ...lost, refusal: "OUTPUT_CONFLICT" }, kept];
 }
 
-function lostEdits(table: TargetTable, rows: StagedRows): readonly Probe[] {
-  const { kept, lost } = editRisks(table, rows);
-  if (table.keepEdits && kept.length === 0)
-    return [
+/** Returns the refusals for fields in which no row has a value, although the stored rows have some. They must run before any write. */
+export function erasures(table: TargetTable, rows: StagedRows): readonly Probe[] {
+  if (table.eraseMissing) return [];
+  return assigned(table, rows.unset)
+    .filter(
+      ({ name, hasDefault }) => rows.given.includes(name) || !(hasDefault || table.merge?.mode === "update"),
+    )
+    .map(({ name }) => ({
+      ...finding(
+        table,
+        `${hasValue(table, name)} AND NOT ${isEdited(table, rows) ?? "false"}`,
+        `no row has a value in the field ${name}, but ${mergeText(table)} has found one in {rows}. Check the spelling. To keep the values, leave the field out of the rows and of columns. To erase them, give null, or set eraseMissing: true.`,
+      ),
+      refusal: "VALUE_UNSUPPORTED",
+    }));
+}
+
+/** Reports the listed columns that are not written, because no row has their field. */
+export function unsetFields(table: TargetTable, { given, unset }: StagedRows): readonly Probe[] {
+  return assigned(table, unset)
+    .filter(({ name }) => !given.includes(name))
+    .map(({ name }) =>
       finding(
         table,
-        isEdited(table, [differs(table, rows.given)]),
-        `keepEdits guards only the columns that the job reads, so ${mergeText(table)} has written {rows}, which had been changed or inserted since the job began to read the table. To leave such rows out, also read the columns that you write.`,
+        hasValue(table, name),
+        `no row has the field ${name}, so ${mergeText(table)} has kept that column in {rows}. Check the spelling, or give null to erase it.`,
       ),
-    ];
-  if (lost.length === 0) return [];
-  const advice = "To decide by a version column, use update or upsert with newer.";
-  const verb =
-    table.deleteIf === undefined || table.merge?.mode === "sync" ? "written" : "written or deleted";
-  return [
-    finding(
-      table,
-      isEdited(table, lost),
-      table.hasVersions
-        ? `${mergeText(table)} has ${verb} {rows}, which had been changed or inserted since the job began to read the table. That may have undone those changes. To leave such rows out, set keepEdits: true. ${advice}`
-        : `${mergeText(table)} overwrites any changes since the job read it, because only a stored table with SELECT on all columns shows them. ${advice}`,
-    ),
-  ];
+    );
 }
 
-export function unsetFields(table: TargetTable, { given, unset }: StagedRows): readonly Probe[] {
-  return assigned(table, unset).map(({ name }) =>
-    finding(
-      table,
-      hasStored(
-        table,
-        `${isKept(table)} AND ${isNotOlder(table, "staged")} AND num_nonnulls(present.${quotedIdentifier(name)}) = 1`,
-      ),
-      given.includes(name)
-        ? `the field ${name} is undefined in every row, so ${mergeText(table)} has erased that column in {rows}. To keep the values, leave the field out. To erase them without this warning, give null.`
-        : `no row has the field ${name}, so ${mergeText(table)} has kept that column in {rows}. Check the spelling, or give null to erase it.`,
-    ),
+function hasValue(table: TargetTable, column: string): string {
+  return hasStored(
+    table,
+    `${isKept(table)} AND ${isNotOlder(table, "staged")} AND num_nonnulls(present.${quotedIdentifier(column)}) = 1`,
   );
 }
 

@@ -2,16 +2,18 @@
  * Runs the queries around a write by key that keep rows from it, or find what it does beyond the job's rows. They are stored
  * in the comment of the staging table, so later versions have to read them. `safeguard-rules.ts` writes them.
  */
-import type { Warning } from "@fanfold/job";
+import { FanfoldError, type Warning } from "@fanfold/job";
 import type { Client } from "pg";
 import { batchName } from "./statements.js";
 
-/** Finds staged rows that need a warning. */
+/** Finds staged rows that need a warning or a refusal. */
 export interface Probe {
   /** The rest of a `WITH` statement that returns a `Finding`, and in `own` how many of the job's rows it has withdrawn. */
   readonly query: string;
   /** The warning, in which `{rows}` stands for the finding. */
   readonly text: string;
+  /** Set if a finding fails the write with this code. */
+  readonly refusal?: "OUTPUT_CONFLICT" | "VALUE_UNSUPPORTED";
 }
 
 export interface Safeguards {
@@ -33,13 +35,17 @@ interface Finding {
 export type Findings = Readonly<Record<string, Finding>>;
 
 export function warningsOf(findings: Findings = {}): readonly Warning[] {
-  return Object.entries(findings).map(([text, { rows, example }]) => ({
+  return Object.entries(findings).map(([text, finding]) => ({
     code: "COMMIT_REPORT",
-    text: text.replace(
-      "{rows}",
-      () => `${rows} ${rows === 1 ? "row" : "rows"}${example === undefined ? "" : `, such as ${example}`}`,
-    ),
+    text: filled(text, finding),
   }));
+}
+
+function filled(text: string, { rows, example }: Finding): string {
+  return text.replace(
+    "{rows}",
+    () => `${rows} ${rows === 1 ? "row" : "rows"}${example === undefined ? "" : `, such as ${example}`}`,
+  );
 }
 
 /** The staged rows that one transaction writes. */
@@ -75,8 +81,10 @@ export class Batch {
   }
 
   async probe(probes: readonly Probe[]): Promise<void> {
-    for (const { query, text } of probes) {
+    for (const { query, text, refusal } of probes) {
       const found = await this.row<Finding & { readonly own: number }>(query);
+      if (refusal !== undefined && found.rows > 0)
+        throw new FanfoldError(refusal, `postgresSink: ${filled(text, found)}`);
       this.note(text, found);
       this.withdrawn += found.own;
     }

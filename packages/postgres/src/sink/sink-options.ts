@@ -10,6 +10,8 @@ export interface PostgresSinkOptions extends ServerOptions {
   readonly create?: Readonly<Record<string, string>>;
   /** Replaces all rows of the table when the job commits. By default, rows are appended. */
   readonly replace?: boolean;
+  /** With `replace` or a run's `partition`: also deletes the rows of tables that inherit from this one. By default, such rows fail the job. */
+  readonly replaceInherited?: boolean;
   /**
    * Updates the rows whose key exists, and inserts the others. Give the key's columns, which need a unique
    * index, or `true` for the primary key.
@@ -23,8 +25,10 @@ export interface PostgresSinkOptions extends ServerOptions {
   readonly within?: string | readonly string[];
   /** With `sync`: the largest share of the table that may be deleted. Beyond it, the job fails and changes nothing. Default: 0.5. */
   readonly maxDeleted?: number;
-  /** With `sync`: deletes nothing in a run that has skipped any input. By default, only a skipped file outside `newFiles()` has that effect. */
+  /** With `sync`: deletes nothing in a run that has skipped any input. `false` deletes in spite of skipped records, or skipped files of `newFiles()`. Default: true. */
   readonly keepIfSkipped?: boolean;
+  /** With `upsert`, `update` or `sync`: lets a field in which no row has a value erase stored values. By default, that fails the job, unless the rows give `null`. */
+  readonly eraseMissing?: boolean;
   /**
    * With `update`, `upsert` or `sync`: commits in transactions of so many rows, so that other programs wait only briefly for their locks.
    * The write is then not atomic. If it is interrupted, run the job again.
@@ -36,8 +40,8 @@ export interface PostgresSinkOptions extends ServerOptions {
    */
   readonly newer?: string;
   /**
-   * With `update`, `upsert` or `sync`, in a job that reads this table: leaves out the rows that have changed since the read, instead of
-   * writing them with a warning. Default: false.
+   * In a job that reads this table: `update`, `upsert` and `sync` leave out the rows that have changed since the read, and `replace`
+   * fails if there are any. `false` overwrites them. An explicit `true` also fails the job if it is not seen to read the table. Default: true.
    */
   readonly keepEdits?: boolean;
   /** With `upsert` or `update`: a boolean field of the rows that is not stored. A row in which it is true deletes its key. */
@@ -61,12 +65,14 @@ export const optionNames: OptionNames<PostgresSinkOptions> = {
   columns: ["fields"],
   create: ["createTable", "schema"],
   replace: ["overwrite", "truncate", "force"],
+  replaceInherited: [],
   upsert: [],
   update: [],
   sync: [],
   within: [],
   maxDeleted: [],
   keepIfSkipped: [],
+  eraseMissing: [],
   commitEvery: ["batchSize"],
   newer: ["sequenceBy"],
   keepEdits: [],
@@ -107,8 +113,8 @@ function problemOf(options: PostgresSinkOptions): string | undefined {
 export function editsProblemOf(options: PostgresSinkOptions): string | undefined {
   const { keepEdits = false, replace, newer } = options;
   if (typeof keepEdits !== "boolean") return "keepEdits must be true or false";
-  return keepEdits && (mergeModeOf(options) === undefined || replace === true || newer !== undefined)
-    ? "keepEdits needs update, upsert or sync, and cannot be used with replace or newer"
+  return keepEdits && ((mergeModeOf(options) === undefined && replace !== true) || newer !== undefined)
+    ? "keepEdits needs update, upsert, sync or replace, and cannot be used with newer"
     : undefined;
 }
 

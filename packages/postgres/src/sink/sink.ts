@@ -53,6 +53,7 @@ import { abortOutput, commitOutput, goneError } from "./outcomes.js";
 import { markOwnInput, readMarkOf } from "./own-input.js";
 import { canFlow, hasAllColumns, PipelinedWrite } from "./pipelined-write.js";
 import { watchingBlockers } from "./prepared-blockers.js";
+import { emptying, unseenChangesError } from "./replacement.js";
 import { descriptionOf, rowCheckOf } from "./row-check.js";
 import { rowStream } from "./row-stream.js";
 import { checkRun, withPartition } from "./run-options.js";
@@ -65,11 +66,10 @@ import {
   type PostgresSinkOptions,
 } from "./sink-options.js";
 import { type SinkSession, StagingTables } from "./staging-tables.js";
-import { emptying } from "./statements.js";
 import { TableTurn } from "./table-turn.js";
 import { checkTarget, usesStaging } from "./target-checks.js";
 import { openTarget, type TargetTable } from "./target-table.js";
-import { replacementWarnings, sequenceWarnings } from "./target-warnings.js";
+import { sequenceWarnings } from "./target-warnings.js";
 
 /**
  * Writes an output to a table. The rows become visible exactly once, when the job succeeds, even after failures. They can
@@ -102,6 +102,7 @@ export function postgresSink(options: PostgresSinkOptions): TransactionalSink<Po
     commit: (transaction, onProgress) => sink.commitCounted(transaction, onProgress),
     ...(canFlow(usable) && { flow: (transaction, first) => sink.flowOf(transaction, first) }),
     knowsRuns: true,
+    keepsSkipped: true,
     isKeyed: mergeModeOf(usable) !== undefined,
     rowCheck: rowCheckOf,
     replacesAll: options.replace === true || (options.sync !== undefined && options.within === undefined),
@@ -113,7 +114,7 @@ export function postgresSink(options: PostgresSinkOptions): TransactionalSink<Po
 }
 
 function oddOptions(options: PostgresSinkOptions): readonly string[] {
-  const odd = (["replace", "staging"] as const)
+  const odd = (["replace", "replaceInherited", "staging"] as const)
     .filter((name) => typeof (options[name] ?? false) !== "boolean")
     .map((name) => `postgresSink: ${name} is neither true nor false, and is ignored.`);
   return options.replace === true && options.upsert
@@ -155,7 +156,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     const { table: name, columns, replace, urlFrom, sync, within, commitEvery } = this.#options;
     if (this.#options.keepIfSkipped === true && transaction.warn === undefined)
       throw new PostgresError(
-        "keepIfSkipped needs a command or worker of Fanfold 0.7.0 or later, and a sink that is not wrapped in another: only those tell it what was skipped",
+        "keepIfSkipped needs the transaction that the command or worker provides, and not a copy: only that tells it what was skipped",
       );
     if (loadsFiles && sync && within === undefined) throw new PostgresError(syncOfNewFilesProblem);
     if (loadsFiles && commitEvery !== undefined)
@@ -263,13 +264,13 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     transaction.onAlreadyLoaded?.();
   }
 
-  /** @throws `PostgresError` if `keepEdits` needs a mark, and there is none */
+  /** @throws `PostgresError` if an explicit `keepEdits` needs a mark, and there is none */
   async #readMark(ledger: Ledger, transaction: LoadingTransaction): Promise<TargetTable["read"]> {
     const mark = await readMarkOf(ledger, transaction);
     if (mark !== undefined || !this.#options.keepEdits) return mark;
     throw new PostgresError(
       transaction.warn === undefined
-        ? "keepEdits needs a command or worker of Fanfold 0.7.0 or later, and a sink that is not wrapped in another: only those tell it what the job reads"
+        ? "keepEdits needs the transaction that the command or worker provides, and not a copy: only that tells it what the job reads"
         : `keepEdits has found no valid postgres() input that reads ${this.#options.table}, and cannot see a read in a function or on a replica: check the input, or use newer with a version column instead`,
     );
   }
@@ -282,10 +283,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
   ): Promise<{ readonly table: TargetTable; readonly isStaged: boolean }> {
     const table = await withPartition(client, await openTarget(client, this.#options), partition);
     await checkTarget(client, table);
-    if (table.keepEdits && !table.hasVersions)
-      throw new PostgresError(
-        `keepEdits cannot see the changes of ${table.name}, because only a stored table with SELECT on all columns shows them: use newer with a version column instead`,
-      );
+    if (table.keepEdits && !table.hasVersions) throw unseenChangesError(table);
     const foreign = loadsFiles ? table.foreignTables[0] : undefined;
     if (foreign !== undefined)
       throw new PostgresError(
@@ -312,9 +310,9 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     const table = {
       ...withTimeUnits(target, transaction),
       skipped: transaction.skipped,
+      isLoad: load !== undefined,
       read: await this.#readMark(ledger, transaction),
     };
-    warnAll(transaction, await replacementWarnings(client, table));
     const foreign = table.foreignTables.find(({ rollsBack }) => !rollsBack);
     if (foreign !== undefined)
       warnJob({

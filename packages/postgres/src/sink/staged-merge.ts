@@ -5,6 +5,7 @@ import { quotedIdentifier, quotedText } from "../server/quoting.js";
 import { PostgresError } from "../server/server-options.js";
 import {
   blockedText,
+  erasures,
   mayBlock,
   missingKeys,
   type StagedRows,
@@ -83,6 +84,12 @@ export async function runStatements(
   return Object.keys(findings).length === 0
     ? undefined
     : { counts: noCounts, isUncounted: true, isDone: true, findings };
+}
+
+/** @throws `VALUE_UNSUPPORTED` if a field in which no staged row has a value would erase stored ones */
+export async function checkErasures(client: Client, table: TargetTable, staged: StagedRows): Promise<void> {
+  if (staged.unset.length === 0) return;
+  await new Batch(client, staged).probe(erasures(await withReach(client, table, staged.staging), staged));
 }
 
 export async function mergePlanOf(

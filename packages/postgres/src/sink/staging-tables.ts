@@ -11,11 +11,13 @@ import { codeOf } from "../server/server-errors.js";
 import { PostgresError } from "../server/server-options.js";
 import { type Entry, type Ledger, stagingPrefix } from "./ledger.js";
 import { LoadMarks } from "./load-marks.js";
+import { emptying } from "./replacement.js";
 import type { RowStream } from "./row-stream.js";
 import { checkWithin } from "./run-options.js";
 import { type StagedRows, safeguardsOf } from "./safeguard-rules.js";
 import {
   batchOrderOf,
+  checkErasures,
   continueMerge,
   type MergePlan,
   type MergeProgress,
@@ -25,7 +27,6 @@ import {
 } from "./staged-merge.js";
 import {
   collatedKeysOf,
-  emptying,
   isPartial,
   keepingNewest,
   keysOf,
@@ -111,6 +112,7 @@ export class StagingTables {
       updatesFirst: false,
     };
     await checkWithin(this.#client, table, move);
+    await checkErasures(this.#client, table, move);
     const staged: StagedOutput = {
       ...outlineOf(entry, table, given),
       statements: statementsOf(table, move),
@@ -220,7 +222,8 @@ export class StagingTables {
     checkHasKey(table, rows.columns);
     if (table.newer !== undefined) await this.#client.query(keepingNewest(table, name));
     await this.#checkKeys(name, table);
-    return rows.columns.filter((column) => column !== table.deleteIf && !rows.absent.includes(column));
+    const unwritten = table.eraseMissing && table.merge?.mode !== "update" ? [] : rows.absent;
+    return rows.columns.filter((column) => column !== table.deleteIf && !unwritten.includes(column));
   }
 
   async #prepareMerge(name: string, table: TargetTable): Promise<void> {

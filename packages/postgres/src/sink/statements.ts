@@ -2,14 +2,6 @@
 import { quotedIdentifier, quotedText } from "../server/quoting.js";
 import { flagColumn, type TargetTable } from "./target-table.js";
 
-/** Returns the statements that empty a table that is replaced. */
-export function emptying(table: TargetTable): readonly string[] {
-  // Waits for other jobs that replace the table: DELETE does not see their rows before they commit, and would leave them.
-  if (table.partition)
-    return [lockOf(table), `DELETE FROM ${table.sqlName} WHERE ${table.partition.condition}`];
-  return table.isReplaced ? [lockOf(table), `DELETE FROM ${table.sqlName}`] : [];
-}
-
 export function lockOf({ sqlName }: TargetTable): string {
   return `SELECT pg_advisory_xact_lock(hashtext('fanfold'), ${quotedText(sqlName)}::regclass::oid::int)`;
 }

@@ -6,6 +6,7 @@ import type { Client } from "pg";
 import { quotedIdentifier, quotedName } from "../server/quoting.js";
 import { codeOf } from "../server/server-errors.js";
 import { PostgresError } from "../server/server-options.js";
+import { checkHeirs } from "./replacement.js";
 import { keysOf } from "./statements.js";
 import { mergeText, type TargetTable } from "./target-table.js";
 
@@ -30,6 +31,7 @@ export async function checkTarget(client: Client, table: TargetTable): Promise<v
   await checkRights(client, table, commands);
   if (table.hasRowSecurity) for (const command of commands) await checkPolicy(client, table, command);
   if (table.isReplaced) await checkReferences(client, table);
+  await checkHeirs(client, table);
   if (mode !== undefined) checkMerge(table);
   await (mode === "update" ? checkUniqueKey : checkStatements)(client, table);
 }

@@ -46,6 +46,7 @@ export interface TargetTable extends Table {
   readonly refersToItself: boolean;
   readonly newer: string | undefined;
   readonly keepEdits: boolean | undefined;
+  readonly eraseMissing: boolean;
   readonly deleteIf: string | undefined;
   /** Set for `update`, `sync` and `commitEvery`. An upsert without it also writes equal rows, which triggers may rely on. */
   readonly merge:
@@ -77,13 +78,15 @@ export interface TargetTable extends Table {
   readonly dependents: readonly Dependent[];
   readonly selfReferences: Awaited<ReturnType<typeof selfReferencesOf>>;
   readonly heirs: Heirs | undefined;
-  /** See `withReach`. */
+  /** See `withReach`. Without a key, it is the option `replaceInherited`. */
   readonly reachesHeirs?: boolean;
   /** The ascending sequences of columns, if the sink inserts and the role can read them. */
   readonly sequences: readonly Readonly<Record<"column" | "sequence" | "last", string>>[];
   /** Set for the write if the job has read this table. */
   readonly read?: ReadMark | undefined;
   readonly skipped?: SkippedInput | undefined;
+  /** Set for the write of `newFiles()` or `once`, whose rows no later run brings again. */
+  readonly isLoad?: boolean;
 }
 
 const notNullViolation = "23502";
@@ -151,6 +154,8 @@ export async function openTarget(client: Client, options: PostgresSinkOptions): 
     newer,
     deleteIf,
     keepEdits: options.keepEdits,
+    eraseMissing: options.eraseMissing === true,
+    reachesHeirs: key === undefined && options.replaceInherited === true,
     creation: [...creation, ...additions],
     hasNewColumns: additions.length > 0,
     whyOnlyGiven,

@@ -1,31 +1,8 @@
-/** Warnings that also apply to a write without a key. */
 import type { Warning } from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedIdentifier, quotedText } from "../server/quoting.js";
-import { isWrittenSince } from "./read-mark.js";
 import { isKept } from "./statements.js";
 import type { TargetTable } from "./target-table.js";
-
-export async function replacementWarnings(client: Client, table: TargetTable): Promise<readonly Warning[]> {
-  const { name, sqlName, isReplaced, heirs, read, hasVersions } = table;
-  if (!isReplaced) return [];
-  const warnings: Warning[] = [];
-  if (heirs?.arePartitions === false)
-    warnings.push({
-      code: "STORED_ROWS_LOST",
-      text: `replace also deletes the rows of the tables that inherit from ${name} (${heirs.names}). To keep them, use sync.`,
-    });
-  if (
-    read !== undefined &&
-    hasVersions &&
-    (await client.query(`SELECT FROM ${sqlName} present WHERE ${isWrittenSince(read)} LIMIT 1`)).rowCount
-  )
-    warnings.push({
-      code: "STORED_ROWS_LOST",
-      text: `replace deletes rows of ${name} that were changed or inserted after the job began to read the table. To keep them, use sync.`,
-    });
-  return warnings;
-}
 
 /**
  * Warns if the `given` columns of the table `written` have values that a sequence has yet to hand out. It does not move the

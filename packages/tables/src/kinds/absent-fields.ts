@@ -1,6 +1,6 @@
 /**
  * Finds the optional fields that none of a job's rows has, which are often misspelled. An update leaves such a column alone. An
- * upsert or a sync replaces whole rows, so the merge reports the stored values that it erases.
+ * upsert or a sync replaces whole rows, so the merge is refused if it would erase stored values.
  */
 import { isFields } from "@fanfold/formats";
 import { type ColumnSpec, ownField } from "@fanfold/job";

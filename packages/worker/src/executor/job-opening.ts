@@ -20,6 +20,7 @@ import {
   type SplitsContext,
   sinkWarner,
   type Warning,
+  withHiddenFields,
 } from "@fanfold/job";
 import type { WorkerOrder } from "@fanfold/protocol";
 import { decodeValue } from "@fanfold/records";
@@ -269,7 +270,7 @@ export async function openJob({ sinks, sources }: Compiled, order: OpeningHere):
         { jobId, ...runOfSinks(jobName, order), output, params },
         extensionOf(sink),
       ];
-      if (extension === undefined) await sink.check?.(transaction);
+      if (extension === undefined) await sink.check?.(withHiddenFields(transaction, means));
       else states[output] = await extension.open({ ...transaction, ...means }, order.loadsFiles === true);
     } catch (thrown) {
       const message = `check of sink "${output}" threw ${describeThrown(thrown)}`;

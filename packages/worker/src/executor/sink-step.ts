@@ -24,6 +24,7 @@ import {
   type Warn,
   type Warning,
   warnJob,
+  withHiddenFields,
 } from "@fanfold/job";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import { decodeValue } from "@fanfold/records";
@@ -239,8 +240,14 @@ export async function runSinkStep(
   const take = collectWarnings(step.warn);
   const warn = sinkWarner(warnJob);
   const timeUnits = code.pipeline && timeUnitsOf(code.pipeline, output);
+  const isOlder = extension !== undefined && !extension.keepsSkipped;
+  const means = {
+    skipped: isOlder && skipped ? { records: 0, files: skipped.files || skipped.records } : skipped,
+    warn,
+    ...sourcesOf(code),
+  };
   const transaction =
-    extension === undefined ? plain : { ...plain, skipped, warn, timeUnits, ...sourcesOf(code) };
+    extension === undefined ? withHiddenFields(plain, means) : { ...plain, ...means, timeUnits };
   try {
     if (sinkStep === "commit" && extension?.commit !== undefined) {
       const counts = await extension.commit(transaction, () => stepProgress()?.note());
