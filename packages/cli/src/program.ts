@@ -1,13 +1,14 @@
 /** Builds the command-line parser from the tables of subcommands, and adds the hooks that they share. */
 
 import { fileURLToPath } from "node:url";
-import { Command, Help, type Option } from "commander";
+import { type Command, Help, type Option } from "commander";
 import { clusterVerbs } from "./verbs/cluster-verbs.js";
 import { jobVerbs } from "./verbs/job-verbs.js";
 import { joiningVerbs } from "./verbs/joining-verbs.js";
 import { runningVerbs } from "./verbs/running-verbs.js";
 import { securityVerbs } from "./verbs/security-verbs.js";
 import { settingVerbs } from "./verbs/setting-verbs.js";
+import { StrictCommand } from "./verbs/strict-command.js";
 import { addVerb, usageErrorText, type Verb } from "./verbs/verb.js";
 import { version } from "./version.js";
 
@@ -57,7 +58,7 @@ async function applyLogin(command: Command): Promise<void> {
 
 /** @param first the first word of the command line. For `run`, whose start-up matters most, the other subcommands are left out. */
 export function createProgram(first?: string): Command {
-  const program = new Command("fanfold")
+  const program = new StrictCommand("fanfold")
     .description("MapReduce for TypeScript, on every core of this machine or on a cluster.")
     .version(version)
     .addHelpText("after", () => `\nThe manual is in ${manualFolder()}. Begin with tutorial.md.`)

@@ -3,7 +3,7 @@
  * file. A file with an unknown setting is rejected, because a misspelled name would otherwise be silently
  * ignored.
  */
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, lstatSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { FanfoldError, nearestName } from "@fanfold/job";
@@ -21,12 +21,29 @@ export interface SettingFile {
 
 const endings = ["ts", "mts", "cts", "js", "mjs", "cjs", "json"] as const;
 
-/** The nearest `fanfold.config.*` at or above `dir`. */
+/** The nearest `fanfold.config.*` at or above `dir`. @throws `CONFIG_INVALID` if a stranger may have left it there */
 export function findProjectFile(dir: string): string | undefined {
   for (let at = resolve(dir); ; at = dirname(at)) {
     const found = firstOf(at, "fanfold.config");
+    if (found !== undefined && isForeign(found))
+      throw invalid(
+        found,
+        "belongs to another user, and is in a folder that others can write to, so it is not used. " +
+          "If you trust it, make yourself its owner, or take that permission from the folder. " +
+          "Otherwise, put a fanfold.config.json with {} in your own folder",
+      );
     if (found !== undefined || dirname(at) === at) return found;
   }
+}
+
+/** A settings file runs as the caller, and chooses the coordinators that get the caller's token. */
+function isForeign(path: string): boolean {
+  // The owner of a link has chosen its target.
+  const [{ uid }, folder, own] = [lstatSync(path), statSync(dirname(path)), process.geteuid?.()];
+  if (own === undefined || uid === own || uid === 0) return false;
+  // Under a umask of 002, every checkout is writable by its owner's group.
+  const othersWrite = uid === folder.uid ? 0o002 : 0o022;
+  return (folder.mode & othersWrite) !== 0;
 }
 
 export function findUserFile(env: NodeJS.ProcessEnv = process.env): string | undefined {
