@@ -74,8 +74,9 @@ it.skipIf(problem !== undefined)(
       `${lifeMs}ms`,
     ]);
     await founder.printed(/is listening/);
-    const invite = (role: string): Promise<string> => run("a", ["cluster", "invite", "--role", role]);
-    const [coordinator, worker] = [await invite("coordinator"), await invite("worker")];
+    const invite = (role: string, ...more: string[]): Promise<string> =>
+      run("a", ["cluster", "invite", "--role", role, ...more]);
+    const [coordinator, worker] = [await invite("coordinator", "--uses", "2"), await invite("worker")];
     await Promise.all([
       ...["b", "c"].map((name) => start(name, ["join", ...entry], coordinator).printed(/is now a member/)),
       ...["w1", "w2", "laptop"].map((name) =>

@@ -124,6 +124,16 @@ it("gives an invitation, a worker and a person their role and no more, and revok
   expect(await refusal("admin", people)).toContain("reserved");
   await succeed("bob", enter("login", "bob"), people);
   expect(await refusal("eve", people)).toContain("reached its limit of uses");
+  for (const role of ["client", "read-only"]) {
+    const single = await invite("--role", role);
+    await succeed(role, enter("login", "guest"), single);
+    await succeed("a", ["cluster", "revoke", "guest", "--role", role]);
+    expect(await refusal("guest2", single)).toContain("--uses allows several");
+  }
+  await invite("--role", "coordinator");
+  const { invitations } = JSON.parse(await succeed("a", ["cluster", "invitations", "--json"]));
+  expect(invitations).toContainEqual(expect.objectContaining({ role: "coordinator", usesLeft: 1 }));
+  expect(invitations).toContainEqual(expect.objectContaining({ role: "worker", usesLeft: null }));
   expect(await refusal("eve", expired)).toContain("has expired");
   expect(
     await refusal("eve", workers.replace(/.{43}$/, "A".repeat(43)).replace("worker", "client")),

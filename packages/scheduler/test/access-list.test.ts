@@ -85,7 +85,11 @@ describe("a request for admission", () => {
     [{}, { joinedMs: dayMs }, "The invitation has expired. Ask for a new one."],
     [{}, { joinedMs: dayMs - 1 }, undefined],
     [{ name: "b" }, {}, "The invitation is for b, not for a."],
-    [{ usesLeft: 0 }, {}, "The invitation has reached its limit of uses. Ask for a new one."],
+    [
+      { usesLeft: 0 },
+      {},
+      "The invitation has reached its limit of uses. Ask for a new one; --uses allows several.",
+    ],
     [{}, { name: "admin" }, "The name admin is reserved. Choose another with --name."],
     [{}, { name: "client" }, "The name client is reserved. Choose another with --name."],
   ])("with the invitation %j and %j gets the refusal: %s", (invited, asked, text) => {

@@ -25,7 +25,8 @@ interface InviteOptions extends JobCommandOptions {
 const ttlMaxMs: number = 366 * 24 * 3_600_000;
 
 export async function invite(options: InviteOptions): Promise<void> {
-  const { role, ttl: ttlMs, name, uses } = options;
+  // Whoever is revoked could otherwise join again under another name. Only workers come in numbers.
+  const { role, ttl: ttlMs, name, uses = role === "worker" ? undefined : 1 } = options;
   if (name !== undefined && !/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/.test(name))
     throw new FanfoldError("USAGE", "--name must be 1 to 64 letters, digits, '.', '_' or '-'.");
   if (ttlMs > ttlMaxMs) throw new FanfoldError("USAGE", "--ttl can be at most 366d.");
@@ -56,7 +57,7 @@ export async function invite(options: InviteOptions): Promise<void> {
   if (options.json) return printJson({ token, id, role, name: name ?? null, expiresMs, command });
   process.stdout.write(`${token}\n`);
   process.stderr.write(
-    `Invitation ${id} for a ${role}, valid until ${timeText(expiresMs)}. Run this on the new machine, and paste the invitation:\n  ${command}\n`,
+    `Invitation ${id} for a ${role}, valid ${uses === 1 ? "for one use " : ""}until ${timeText(expiresMs)}. Run this on the new machine, and paste the invitation:\n  ${command}\n`,
   );
 }
 

@@ -101,7 +101,8 @@ export function admissionRefusal({ invitations, grants }: AccessList, grant: Gra
     const isPerson = role === "client" || role === "read-only";
     return `This key ${state}. ${isPerson ? "Run fanfold logout first" : "Use an empty --data-dir"}.`;
   }
-  if (invitation.usesLeft === 0) return "The invitation has reached its limit of uses. Ask for a new one.";
+  if (invitation.usesLeft === 0)
+    return "The invitation has reached its limit of uses. Ask for a new one; --uses allows several.";
   if (grants.length >= accessEntriesMax)
     return `The cluster has admitted ${accessEntriesMax} keys, which is the limit.`;
   if (reservedNames.has(name)) return `The name ${name} is reserved. Choose another with --name.`;
