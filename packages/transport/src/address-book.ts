@@ -75,7 +75,10 @@ export class AddressBook {
    * loopback, or less encrypted than the given addresses.
    */
   #isUsable(url: string): boolean {
-    if (isWildcardUrl(url) || (url.startsWith("ws:") && this.#given.some((each) => each.startsWith("wss:"))))
+    if (
+      isWildcardUrl(url) ||
+      (url.startsWith("ws:") && this.#given.some((each) => webSocketUrl(each).startsWith("wss:")))
+    )
       return false;
     return !isLoopback(hostOfUrl(url)) || this.#given.some((each) => isLoopback(hostOfUrl(each)));
   }
@@ -84,6 +87,17 @@ export class AddressBook {
 function areRelated(a: ClusterMembers, b: ClusterMembers): boolean {
   const names = [a.clusterId, ...a.formerClusters];
   return [b.clusterId, ...b.formerClusters].some((name) => name !== null && names.includes(name));
+}
+
+/**
+ * Normalizes an address: `http://h:1/` becomes `ws://h:1`. Without a scheme, `h:1` becomes `wss://h:1` unless it is on loopback,
+ * because the first request holds the token.
+ */
+export function webSocketUrl(url: string): string {
+  const withScheme = /^[a-z]+:\/\//i.test(url)
+    ? url
+    : `${isLoopback(hostOfUrl(url)) ? "ws" : "wss"}://${url}`;
+  return withScheme.replace(/^http/i, "ws").replace(/\/+$/, "");
 }
 
 /** Returns the host of a URL: `::1` for `ws://[::1]:7101`. */

@@ -13,6 +13,7 @@ import { tokenRefusalText } from "./access/refusal-text.js";
 import { diallerHeader } from "./access/refused-peers.js";
 import type { GrantedRole } from "./access/roles.js";
 import type { TlsIdentity } from "./access/tls-identity.js";
+import { webSocketUrl } from "./address-book.js";
 import { dialFailure } from "./dial-failure.js";
 import { WebSocketLink } from "./links/web-socket-link.js";
 import type { Codec, Link, LinkHandlers } from "./ports.js";
@@ -69,7 +70,7 @@ export function dial<In, Out>(
       // The types of `ws` expect a boolean, but Node expects an error, or `undefined` for success.
       checkServerIdentity: identityCheck(options) as never,
     });
-    const fail = (error: Error): void => reject(dialFailure(options.url, error.message, error));
+    const fail = (error: Error): void => reject(dialFailure(options.url, reasonOf(error), error));
     socket.once("error", fail);
     const { signal } = options;
     const giveUp = (): void => socket.terminate();
@@ -110,6 +111,13 @@ export function dial<In, Out>(
   });
 }
 
+/** OpenSSL takes the answer of a listener without TLS for a record of an unknown version, or of a wrong size. */
+function reasonOf({ message }: Error): string {
+  return /wrong version number|packet length too long/.test(message)
+    ? "it answers without TLS; to send the token unencrypted, begin its address with ws://"
+    : message;
+}
+
 function refusalOf({ token }: DialOptions, theirMs: number): string {
   return token === ""
     ? "certificate (HTTP 401): it was revoked, has expired, or belongs to another cluster"
@@ -121,10 +129,4 @@ function identityCheck({ tls, believedRole }: DialOptions): typeof checkServerId
     const hasRole = believedRole !== undefined && certificate.subject?.OU === believedRole;
     return tls?.isSameHost === true || hasRole ? undefined : checkServerIdentity(host, certificate);
   };
-}
-
-/** Normalizes an address: `http://h:1/` and `h:1` become `ws://h:1`. */
-export function webSocketUrl(url: string): string {
-  const withScheme = /^[a-z]+:\/\//i.test(url) ? url : `ws://${url}`;
-  return withScheme.replace(/^http/i, "ws").replace(/\/+$/, "");
 }

@@ -18,8 +18,15 @@ export { isSealed, openSecrets, type Secrets, sealSecrets } from "./access/seale
 export { looksSigned, readToken, TokenSigner } from "./access/signed-token.js";
 export { certificatesIn, type TlsIdentity } from "./access/tls-identity.js";
 export { createToken, isSameToken } from "./access/token.js";
-export { AddressBook, hostOfUrl, isWildcardUrl, type MemberMemory, processMemory } from "./address-book.js";
-export { dial, webSocketUrl } from "./dial.js";
+export {
+  AddressBook,
+  hostOfUrl,
+  isWildcardUrl,
+  type MemberMemory,
+  processMemory,
+  webSocketUrl,
+} from "./address-book.js";
+export { dial } from "./dial.js";
 export { dialFailure, dialReason } from "./dial-failure.js";
 export { type FolderLock, lockFolder } from "./folder-lock.js";
 export { afterIdle } from "./idle-timeout.js";
