@@ -84,6 +84,16 @@ test("a credential in the wrong variable is not shown", async () => {
   );
 });
 
+test("a SAS token needs its account or its endpoint", async () => {
+  const sas = { AZURE_STORAGE_SAS_TOKEN: "sig=secret" };
+  await expect(findAzureAccess(sas)).rejects.toThrow(/^(?!.*secret).*AZURE_STORAGE_ACCOUNT/);
+  for (const place of [
+    { AZURE_STORAGE_ACCOUNT: "shop" },
+    { AZURE_STORAGE_SERVICE_ENDPOINT: "http://127.0.0.1:1/shop" },
+  ])
+    expect(await findAzureAccess({ ...sas, ...place })).toMatchObject({ sas: "sig=secret" });
+});
+
 test("the key of one account is not used for another", async () => {
   useAccess("az", { account: "shop", key: "c2VjcmV0", endpoint: "http://127.0.0.1:1" });
   const { store } = await outputStoreOf("abfss://lake@other.dfs.core.windows.net");

@@ -83,6 +83,12 @@ function settingsIn(variables: Variables): AzureAccess {
       "USAGE",
       "The key of an Azure storage account must be in Base64, and needs the account's name beside it.",
     );
+  // It would be sent to any account that a path names.
+  if (sas !== undefined && account === undefined && !url)
+    throw new FanfoldError(
+      "USAGE",
+      "AZURE_STORAGE_SAS_TOKEN needs the name of its storage account in AZURE_STORAGE_ACCOUNT.",
+    );
   const protocol = parts["defaultendpointsprotocol"] === "http" ? "http" : "https";
   const usual = account && `${protocol}://${account}.blob.${parts["endpointsuffix"] ?? "core.windows.net"}`;
   return {

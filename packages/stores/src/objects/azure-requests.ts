@@ -1,7 +1,7 @@
 /** Sends authorized requests to Azure Blob Storage. */
 
 import { createHmac } from "node:crypto";
-import { FanfoldError, warnJob } from "@fanfold/job";
+import { FanfoldError } from "@fanfold/job";
 import { type AzureAccess, azureAccess, howToAuthorize } from "./azure-access.js";
 import { classOf } from "./request-turn.js";
 import { textOf } from "./s3-xml.js";
@@ -72,26 +72,11 @@ export function askAzure(bucket: string, request: AzureRequest): Promise<Answer>
   );
 }
 
-const firstAccounts = new WeakMap<AzureAccess, string>();
-
-/** A SAS token belongs to one account. Without its name, it goes to every account that a path names. */
-function checkOneAccount(access: AzureAccess, account: string): void {
-  const first = firstAccounts.get(access) ?? account;
-  firstAccounts.set(access, first);
-  if (access.sas === undefined || first === account || first === "") return;
-  firstAccounts.set(access, "");
-  warnJob({
-    code: "SETUP_PROBLEM",
-    text: `The SAS token is sent to the accounts ${first} and ${account}, but is valid for only one. Name that one in AZURE_STORAGE_ACCOUNT.`,
-  });
-}
-
 /** Returns the access to the account that a path names. */
 function forHost(access: AzureAccess, host: string | undefined): AzureAccess {
   const [account, , ...suffix] = host?.split(".") ?? [];
   if (account === undefined || account === access.account) return access;
   const other = { ...access, account, endpoint: `https://${account}.blob.${suffix.join(".")}` };
-  if (access.account === undefined && access.endpoint === undefined) checkOneAccount(access, account);
   if (access.account === undefined) return { ...other, endpoint: access.endpoint ?? other.endpoint };
   if ((access.key ?? access.sas) === undefined) return other;
   const lacks = `The workers' credentials for Azure are for the account ${access.account}, not ${account}.`;
