@@ -11,6 +11,7 @@ type Properties = Readonly<Record<string, string>>;
 
 interface LoadedTable extends TableAccess {
   readonly metadata: unknown;
+  readonly "read-restrictions"?: Readonly<Record<string, unknown>> | null;
 }
 
 interface Config {
@@ -46,13 +47,18 @@ export class Catalog {
     return latest.catalog;
   }
 
-  /** Also gives this run access to the table's files. Returns undefined if there is no such table. @throws `INPUT_UNREADABLE` */
-  async load(name: string): Promise<Table | undefined> {
+  /**
+   * Also gives this run access to the table's files. Returns undefined if there is no such table.
+   *
+   * @throws `INPUT_UNREADABLE`; `INPUT_UNSUPPORTED` if the rows are to be read, and the catalog restricts that
+   */
+  async load(name: string, purpose?: "rows"): Promise<Table | undefined> {
     const loaded = await this.#load(name, "").catch((error: unknown) => {
       if (error instanceof ServiceError && error.status === 404) return undefined;
       throw refusal(name, "read", error);
     });
     if (loaded === undefined) return undefined;
+    if (purpose === "rows") checkUnrestricted(name, loaded);
     const table = new Table(name, loaded.metadata);
     this.#tokens.set(name, loaded.config?.["token"]);
     this.#vended.set(name, this.#accessTo(name, loaded));
@@ -188,6 +194,23 @@ export class Catalog {
       { headersFor: (request) => login.headersFor(request), renew: () => login.renew(), ...sending },
     );
   }
+}
+
+/** The REST specification requires a reader to fail if it cannot apply a restriction, or lacks the table's mode of planning. */
+function checkUnrestricted(name: string, { config, "read-restrictions": restrictions }: LoadedTable): void {
+  const inForce = Object.entries(restrictions ?? {})
+    // A row filter of `true` passes every row.
+    .filter(([, value]) => value !== null && value !== true && !(Array.isArray(value) && value.length === 0))
+    .map(([kind]) => kind);
+  const isPlannedByServer = config?.["scan-planning-mode"]?.toLowerCase() === "server";
+  if (inForce.length === 0 && !isPlannedByServer) return;
+  const rule =
+    inForce.length > 0 ? `read-restrictions (${inForce.join(", ")})` : "scan-planning-mode: server";
+  throw new FanfoldError(
+    "INPUT_UNSUPPORTED",
+    `The Iceberg table ${name} cannot be read: its catalog sets ${rule}, which Fanfold does not support. Use a login without this restriction, or an engine that applies it.`,
+    { details: { path: name } },
+  );
 }
 
 export function refusal(name: string, action: "read" | "created" | "changed", cause: unknown): unknown {

@@ -50,7 +50,7 @@ export async function openVersion({ inputs, reader }: IcebergInput): Promise<Tab
 
 async function fromCatalog(name: string): Promise<Pick<TableVersion, "table" | "isVended">> {
   const catalog = Catalog.current();
-  const table = await catalog.load(name);
+  const table = await catalog.load(name, "rows");
   if (table === undefined)
     throw notFound(name, "is not in the catalog. Check its name, and ICEBERG_WAREHOUSE.");
   return { table, isVended: await catalog.vends(name) };
