@@ -40,7 +40,7 @@ const unattendedValues = [
   "notifySecret=hook",
   "notifyFormat=discord",
   "notifyWarnings=true",
-  "protectJobs=true",
+  "protectJobs=false",
   "history=500",
 ]
   .map((value) => `coordinators.${value}`)
@@ -136,9 +136,10 @@ describe.skipIf(!hasHelm)("the chart, rendered by Helm", () => {
     expect(args.slice(-4)).toEqual([
       "--notify-format=discord",
       "--notify-warnings",
-      "--protect-jobs",
+      "--no-protect-jobs",
       "--history=500",
     ]);
+    expect(container("coordinators.history=500").args).not.toContain("--no-protect-jobs");
     const name = "FANFOLD_COORDINATOR_NOTIFY_URL";
     expect(env).toContainEqual({ name, valueFrom: { secretKeyRef: { name: "hook", key: "url" } } });
     const value = "https://chat.example/a?b#c";

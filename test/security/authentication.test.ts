@@ -2,8 +2,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { request as httpsRequest } from "node:https";
 import { join } from "node:path";
-import { securedBy, submitJob } from "fanfold";
+import { CoordinatorClient, securedBy, submitJob } from "fanfold";
 import { describe, expect, it } from "vitest";
+import { TokenSigner } from "../../packages/transport/src/index.js";
 import {
   FanfoldProcess,
   fanfold,
@@ -37,6 +38,42 @@ describe("an address that others can reach", () => {
     const started = new FanfoldProcess(args);
     await started.printed(/INSECURE: 127\.1 can be reached/);
     await started.printed(/coordinator is listening/);
+  });
+
+  it("gets the token without TLS only if its address begins with ws://", async () => {
+    const listen = ["--listen", `${openHost}:0`, "--data-dir", tempFolder(), "--insecure"];
+    const [, port] = await new FanfoldProcess(["coordinator", ...listen]).printed(/"url":"ws:[^"]+:(\d+)"/);
+    const bare = `${openHost}:${port}`;
+    const refused = await fanfold(["jobs", "--coordinators", bare]);
+    expect(refused.stderr).toMatch(/NO_COORDINATOR.*without TLS.*ws:\/\//s);
+    await expect(CoordinatorClient.describe({ coordinators: [bare], token })).rejects.toThrow("without TLS");
+    for (const address of [`ws://${bare}`, `127.0.0.1:${port}`])
+      expect(await fanfold(["jobs", "--coordinators", address])).toMatchObject({ exitCode: 0 });
+  });
+});
+
+describe("a job", () => {
+  async function cancelling(...flags: string[]) {
+    const dir = tempFolder();
+    const line = ["coordinator", "--listen", "127.0.0.1:0", "--data-dir", join(dir, "a"), ...flags];
+    const [, url = ""] = await new FanfoldProcess(line).printed(/"url":"(ws:[^"]+)"/);
+    const as = (name: string, ...args: string[]) => {
+      const own = new TokenSigner(token).create({ role: "client", name, ttlMs: 600_000, nowMs: Date.now() });
+      return fanfold([...args, "--coordinators", url], { env: { FANFOLD_TOKEN: own } });
+    };
+    const { stdout } = await as("ann", "submit", wordCount, wordCount, "--out", join(dir, "out"), "--detach");
+    return (name: string) => as(name, "cancel", stdout.trim());
+  }
+
+  it("is cancelled only by its owner", async () => {
+    const cancelAs = await cancelling();
+    expect((await cancelAs("ben")).stderr).toMatch(/NOT_OWNER.*belongs to ann/);
+    expect(await cancelAs("ann")).toMatchObject({ exitCode: 0 });
+  });
+
+  it("is cancelled by any client with --no-protect-jobs", async () => {
+    const cancelAs = await cancelling("--no-protect-jobs");
+    expect(await cancelAs("ben")).toMatchObject({ exitCode: 0 });
   });
 });
 

@@ -38,7 +38,7 @@ coordinators:
   notifyFormat: ""
   notifyWarnings: false
   # Lets clients cancel, pause and resume only their own jobs.
-  protectJobs: false
+  protectJobs: true
   # The number of finished jobs to remember. 0: the default.
   history: 0
   # Further variables, as in a container's spec, and options of fanfold coordinator.

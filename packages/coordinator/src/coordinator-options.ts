@@ -17,8 +17,8 @@ export interface CoordinatorOptions extends NotifyOptions {
   readonly hostNames?: readonly string[];
   /** The other replicas. Without them, the job table exists only in this process' memory. */
   readonly replica?: ReplicaPlace;
-  /** Clients may cancel, pause and resume only their own jobs. */
-  readonly protectsJobs?: boolean;
+  /** Clients may cancel, pause and resume only their own jobs. Default: true. */
+  readonly protectsJobs?: boolean | undefined;
   /** The maximum number of finished jobs that are remembered. */
   readonly historyJobs?: number | undefined;
   /** How long a leader whose connections stay open may be silent before it is replaced. Default: 1000. */

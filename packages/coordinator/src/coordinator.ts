@@ -413,7 +413,7 @@ export class Coordinator implements CommandLogEvents {
   }
 
   #createClientService(): ClientService {
-    const { token, replica, protectsJobs = false } = this.#options;
+    const { token, replica, protectsJobs = true } = this.#options;
     return new ClientService(token, {
       owners: replica === undefined ? "none" : protectsJobs ? "protected" : "recorded",
       surroundings: this.#surroundings,

@@ -44,7 +44,7 @@ export interface CoordinatorConfig extends DaemonConfig {
   readonly peers?: readonly string[] | string;
   /** Like `peers`, but used only with an empty data folder. */
   readonly initialPeers?: readonly string[] | string;
-  /** Lets clients cancel, pause and resume only their own jobs. */
+  /** Lets clients cancel, pause and resume only their own jobs. Default: true. */
   readonly protectJobs?: boolean | string;
   /** The URL to which failures of jobs are posted. */
   readonly notifyUrl?: string;

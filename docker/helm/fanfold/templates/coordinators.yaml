@@ -80,8 +80,8 @@ spec:
 {{- if .Values.coordinators.notifyWarnings }}
             - --notify-warnings
 {{- end }}
-{{- if .Values.coordinators.protectJobs }}
-            - --protect-jobs
+{{- if not .Values.coordinators.protectJobs }}
+            - --no-protect-jobs
 {{- end }}
 {{- with .Values.coordinators.history }}
             - --history={{ . }}

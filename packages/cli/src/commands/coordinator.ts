@@ -27,7 +27,7 @@ import { version } from "../version.js";
 
 export interface CoordinatorCommandOptions extends TlsOptions, NotifyOptions {
   readonly insecure: boolean;
-  readonly protectJobs: boolean;
+  readonly protectJobs?: boolean | undefined;
   readonly history?: number;
   readonly electionTimeout?: number;
   readonly hostName: readonly string[];
@@ -73,7 +73,7 @@ async function optionsOfJoined(
   const entry = hasOthers && !hasMembers(given.dataDir) ? { join: identity.coordinators } : {};
   const defaults = {
     listen: listenerFor(advertise),
-    protectJobs: identity.settings?.protectsJobs ?? false,
+    protectJobs: given.protectJobs ?? identity.settings?.protectsJobs,
     ...entry,
   };
   return { ...given, ...defaults, ...stored, ...folder.options, ...chosenOptions(given), id: identity.name };

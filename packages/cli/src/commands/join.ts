@@ -227,13 +227,7 @@ function runDaemon(dataDir: string, options: DaemonOptions): Promise<void> {
   }
   const moved =
     advertise === undefined ? {} : { advertise: coordinatorAddress(advertise, options.listen?.port) };
-  return coordinator({
-    listen: defaultListen.coordinator,
-    protectJobs: false,
-    ...common,
-    ...moved,
-    id: name,
-  });
+  return coordinator({ listen: defaultListen.coordinator, ...common, ...moved, id: name });
 }
 
 function storedOptions({ dataDir: _dir, name: _name, json: _json, ...options }: DaemonOptions): object {

@@ -346,7 +346,10 @@ export const clusterVerbs: readonly Verb[] = [
         ),
       ),
       coordinatorDir,
-      ofCoordinator(flag("--protect-jobs", "let clients cancel, pause and resume only their own jobs")),
+      ofCoordinator(
+        option("--protect-jobs", "let clients cancel, pause and resume only their own jobs (the default)"),
+      ),
+      option("--no-protect-jobs", "let clients cancel, pause and resume each other's jobs"),
       ...leaderOptions,
       tokenFile,
       ...tlsOptions,
