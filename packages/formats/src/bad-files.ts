@@ -2,7 +2,7 @@
  * Skips the files that cannot be read, for `--skip-bad-files`. A file is read to its end once before any of its
  * records is passed on, so none of the rows of a bad file count. A file that is one record is read only once.
  */
-import { FanfoldError, type InputRange } from "@fanfold/job";
+import { FanfoldError, type InputRange, withoutQuery } from "@fanfold/job";
 import type { RecordBatch } from "@fanfold/records";
 
 /** A file, or a member of an archive. */
@@ -50,7 +50,11 @@ export async function* withoutBadFiles(
           yield idle;
         }
       } catch (error) {
-        if (!isBadFile(error) || file!.path === range.path || error.details["path"] === range.path)
+        if (
+          !isBadFile(error) ||
+          file!.path === range.path ||
+          error.details["path"] === withoutQuery(range.path)
+        )
           throw error;
         bad.set(index, { ...emptyBatch(file!.path), badFile: error });
       }

@@ -133,7 +133,7 @@ export { responseHeaderOf } from "./errors/response-header.js";
 export { isTransientError } from "./errors/transient-error.js";
 export { userStack } from "./errors/user-stack.js";
 export { withFlags } from "./errors/with-flags.js";
-export { withoutQuery } from "./errors/without-query.js";
+export { hideQueriesIn, shownJson, withoutQuery } from "./errors/without-query.js";
 export { type ArrowOptions, arrow } from "./formats/arrow.js";
 export type { CompressionOption } from "./formats/compression.js";
 export { type CsvOptions, type CsvRow, csv } from "./formats/csv.js";

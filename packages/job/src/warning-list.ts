@@ -1,4 +1,5 @@
 /** Warnings as values, and the list that tasks, runs and jobs keep of them. */
+import { hideQueries } from "./errors/without-query.js";
 import type { WarningCode } from "./warning-codes.js";
 
 export interface Warning {
@@ -37,7 +38,10 @@ export interface WarningTexts {
 }
 
 export function textsOf(warnings: readonly Warning[]): { warnings: string[]; warningCodes: WarningCode[] } {
-  return { warnings: warnings.map(({ text }) => text), warningCodes: warnings.map(({ code }) => code) };
+  return {
+    warnings: warnings.map(({ text }) => hideQueries(text)),
+    warningCodes: warnings.map(({ code }) => code),
+  };
 }
 
 export function warningsIn({ warnings = [], warningCodes }: WarningTexts): Warning[] {
@@ -46,7 +50,7 @@ export function warningsIn({ warnings = [], warningCodes }: WarningTexts): Warni
 
 /** Returns the line that a terminal shows. */
 export function warningLine({ code, text }: Pick<Warning, "code" | "text">): string {
-  return `warning: ${text} [${code}]`;
+  return `warning: ${hideQueries(text)} [${code}]`;
 }
 
 /** How many warnings of each code are kept with their texts, and how many are counted. */

@@ -3,7 +3,7 @@
  * endpoint fails, the notices stay in the table.
  */
 
-import { type Backoff, backoffMs } from "@fanfold/job";
+import { type Backoff, backoffMs, shownJson } from "@fanfold/job";
 import type { Notice, NoticeTopic } from "@fanfold/scheduler";
 import { needsEachRun, openDueTimes } from "@fanfold/scheduler";
 import type { Clock } from "@fanfold/transport";
@@ -84,7 +84,7 @@ export class Notifier {
     const posting = new AbortController();
     this.#posting = posting;
     const cancel = clock.after(answerTimeoutMs, () => posting.abort(), true);
-    const body = JSON.stringify(noticeBody(notice, pageUrl(), this.#format, this.#daysOf(notice)));
+    const body = shownJson(noticeBody(notice, pageUrl(), this.#format, this.#daysOf(notice)));
     const answer = await post(url, notice.id, body, posting.signal).catch(problemOf);
     cancel();
     if (this.#posting !== posting) return;

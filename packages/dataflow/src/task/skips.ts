@@ -136,7 +136,7 @@ export class Skips {
     const { filesMax: max = 0, stage, task } = this.#options;
     if (this.#files > max) throw this.#tooMany(stage, { what: "files", count: this.#files, max });
     this.#outputs.writeSkipped({ stage, task, path: withoutQuery(path), isWholeFile: true, code, message });
-    this.#options.listener?.take({ path: withoutQuery(path), error: withoutQueryIn(error, path) }, "file");
+    this.#options.listener?.take({ path: withoutQuery(path), error }, "file");
   }
 
   /**
@@ -173,9 +173,8 @@ export class Skips {
     const listener = this.#options.listener!;
     const countsRows = listener.countsRows || this.#options.countsRows;
     const line = countsRows ? offset + 1 : lineInText;
-    const placed =
+    const error =
       line === undefined ? told.error : listener.placed(told.error, countsRows ? "row" : "line", line);
-    const error = withoutQueryIn(placed, path);
     this.#name(error.code, error.message);
     const file = listener.countsRows ? {} : { path: withoutQuery(path) };
     if (isSkipped) listener.take({ ...file, ...(line !== undefined && { line }), ...told, error }, "record");
@@ -221,10 +220,4 @@ export class Skips {
       details: { max, count, stage, task },
     });
   }
-}
-
-function withoutQueryIn(error: FanfoldError, path: string): FanfoldError {
-  if (withoutQuery(path) === path) return error;
-  const details = { ...error.details, path: withoutQuery(path) };
-  return new FanfoldError(error.code, withoutQuery(path, error.message), { details, cause: error.cause });
 }

@@ -5,6 +5,7 @@
 
 import { isErrorObject } from "../values/realms.js";
 import { isErrorLike, messageOfThrown } from "./describe-thrown.js";
+import { hideQueries, hideQueriesIn, withoutQuery } from "./without-query.js";
 
 /** Every stable error code. Each has a heading in `docs/errors.md`. */
 export const errorCodes = [
@@ -110,10 +111,16 @@ export class FanfoldError extends Error {
   #reportedStack: string | undefined;
 
   constructor(code: ErrorCode, message: string, options: { details?: ErrorDetails; cause?: unknown } = {}) {
-    super(message, options.cause === undefined ? undefined : { cause: options.cause });
+    // Errors are stored and shown to others, and many name a location, whose query may be a credential.
+    const { details = {} } = options;
+    const path = typeof details["path"] === "string" ? details["path"] : "";
+    super(
+      hideQueries(withoutQuery(path, message)),
+      options.cause === undefined ? undefined : { cause: options.cause },
+    );
     this.name = "FanfoldError";
     this.code = code;
-    this.details = options.details ?? {};
+    this.details = hideQueriesIn(path === "" ? details : { ...details, path: withoutQuery(path) });
   }
 
   /**
@@ -123,7 +130,7 @@ export class FanfoldError extends Error {
   get causeStack(): string | undefined {
     const { cause } = this;
     const stack = isErrorLike(cause) ? cause["stack"] : undefined;
-    return this.#reportedStack ?? (typeof stack === "string" ? stack : undefined);
+    return hideQueriesIn(this.#reportedStack ?? (typeof stack === "string" ? stack : undefined));
   }
 
   /** Returns the error as plain data, for sending to another process. */
@@ -139,7 +146,7 @@ export class FanfoldError extends Error {
       report.details ? { details: report.details } : {},
     );
     error.#reportedStack = report.stack;
-    if (report.stack !== undefined) error.stack = report.stack;
+    if (report.stack !== undefined) error.stack = hideQueries(report.stack);
     return error;
   }
 

@@ -6,6 +6,7 @@
  */
 import type { ServerResponse } from "node:http";
 import type { HistoryEvent } from "@fanfold/history";
+import { shownJson } from "@fanfold/job";
 import type { JobLogEntry } from "@fanfold/protocol";
 import type { JobSummary } from "@fanfold/scheduler";
 import { withType } from "./event-types.js";
@@ -165,7 +166,7 @@ export class EventStreams {
 
   #send(stream: Stream, event: string, data: object, id?: string): void {
     const idLine = id === undefined ? "" : `id: ${id}\n`;
-    this.#write(stream, `event: ${event}\n${idLine}data: ${JSON.stringify(data)}\n\n`);
+    this.#write(stream, `event: ${event}\n${idLine}data: ${shownJson(data)}\n\n`);
   }
 
   #write(stream: Stream, text: string): void {

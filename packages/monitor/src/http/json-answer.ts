@@ -1,6 +1,6 @@
 /** Writes JSON responses. An error is an `ErrorReport`, with the HTTP status for its code. */
 import type { ServerResponse } from "node:http";
-import { type ErrorCode, FanfoldError } from "@fanfold/job";
+import { type ErrorCode, FanfoldError, shownJson } from "@fanfold/job";
 
 const statuses: Partial<Record<ErrorCode, number>> = {
   USAGE: 400,
@@ -19,7 +19,7 @@ const statuses: Partial<Record<ErrorCode, number>> = {
 };
 
 export function answerJson(response: ServerResponse, status: number, value: unknown): void {
-  const body = Buffer.from(JSON.stringify(value));
+  const body = Buffer.from(shownJson(value));
   response.writeHead(status, {
     "content-type": "application/json; charset=utf-8",
     "content-length": body.length,

@@ -2,6 +2,7 @@
 
 import {
   type ErrorReport,
+  hideQueriesIn,
   isIgnored,
   type StoreUsage,
   storeUsageIn,
@@ -44,7 +45,7 @@ export function describeJob(
     counters: Object.fromEntries(job.counters),
     outputs: job.manifest?.files ?? [],
     manifest: job.manifest ?? null,
-    error: job.error === undefined ? null : withNeed(withWrittenRows(job.error), job.stages),
+    error: job.error === undefined ? null : withNeed(withWrittenRows(hideQueriesIn(job.error)), job.stages),
     ...(job.isKept ? { keptUntilMs: (job.finishedMs ?? 0) + keepMsOf(job.spec) } : {}),
     ...(job.spec.options.basis?.load && { load: job.spec.options.basis.load }),
     ...(job.spec.options.basis?.isRepeat && { isRepeat: true }),

@@ -1,5 +1,5 @@
 /** The runs of a schedule: plain data for `fanfold schedules NAME` and the schedule's page. */
-import { loadSummary, rowsBehind, withoutQuery } from "@fanfold/job";
+import { hideQueriesIn, loadSummary, rowsBehind, withoutQuery } from "@fanfold/job";
 import { noticeTextMax, scheduleRunsKept } from "../limits.js";
 import { type CheckResult, checkResults } from "../table/check-results.js";
 import { isIdleRun } from "../table/idle-runs.js";
@@ -90,7 +90,7 @@ function describeRun(job: JobRecord): RunSummary {
     skippedPaths: skippedPaths(job.skips),
     checks: checkResults(job.counters),
     messages: [...(error ? [`${error.code}: ${error.message}`] : []), ...warnings].map((text) =>
-      text.slice(0, noticeTextMax),
+      hideQueriesIn(text).slice(0, noticeTextMax),
     ),
   };
 }

@@ -2,7 +2,7 @@
 import { isUtf8 } from "node:buffer";
 import { once } from "node:events";
 import { type IncomingMessage, type OutgoingHttpHeaders, validateHeaderValue } from "node:http";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, withoutQuery } from "@fanfold/job";
 import { osCodeOf } from "../os-error.js";
 import { currentVariables } from "../store-run.js";
 import { openRequest } from "./http-connections.js";
@@ -97,7 +97,7 @@ async function followed(
     if (status === 200 || status === 206 || status === 416) return { answer, url };
     const location = locationOf(answer);
     answer.destroy();
-    if (status === 404 || status === 410) throw new ObjectMissing(first);
+    if (status === 404 || status === 410) throw new ObjectMissing(withoutQuery(first));
     if (transientStatuses.includes(status)) throw new TransientStatus(answer);
     if (!redirects.includes(status) || location === "" || !URL.canParse(location, url.href)) {
       const advice =

@@ -67,7 +67,7 @@ export class WebStore implements InputStore {
     if (version.startsWith("sha256 ")) {
       const kept = downloadOf(url);
       const file = kept?.version === version ? kept : await downloadOnce(url);
-      if (file.version !== version) throw new ObjectReplaced(url);
+      if (file.version !== version) throw new ObjectReplaced(withoutQuery(url));
       return (await file.handle.read(Buffer.allocUnsafe(end - start), 0, end - start, start)).buffer;
     }
     const parts: Buffer[] = [];

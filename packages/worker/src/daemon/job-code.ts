@@ -1,5 +1,12 @@
 /** Gives the processes of a job what they run with: its bundle with packages and files, and its secrets. Secrets stay in memory. */
-import { type ErrorReport, FanfoldError, type StoredWarning, type Warning, warningOf } from "@fanfold/job";
+import {
+  type ErrorReport,
+  FanfoldError,
+  hideQueriesIn,
+  type StoredWarning,
+  type Warning,
+  warningOf,
+} from "@fanfold/job";
 import type { WorkerToCoordinator } from "@fanfold/protocol";
 import type { AttemptReport, SecretsRef, TaskResult } from "@fanfold/scheduler";
 import { type Cancel, type Clock, openSecrets, type Secrets } from "@fanfold/transport";
@@ -70,8 +77,12 @@ export class JobCode {
       known.stopTimer ??= this.#clock.after(lingerMs, () => this.#secrets.delete(jobId), true);
   }
 
-  /** Masks the secrets of a job in plain data, or those of all jobs. */
+  /** Masks the secrets of a job in plain data, or those of all jobs, and the queries of URLs. */
   mask<T>(jobId: string | undefined, data: T): T {
+    return hideQueriesIn(this.#withoutSecrets(jobId, data));
+  }
+
+  #withoutSecrets<T>(jobId: string | undefined, data: T): T {
     const jobs = jobId === undefined ? [...this.#secrets.values()] : [this.#secrets.get(jobId)];
     return jobs.flatMap((job) => job?.masks ?? []).reduce((masked, mask) => mask.data(masked), data);
   }
@@ -79,7 +90,7 @@ export class JobCode {
   /** Masks the texts of a report that user code may have written. */
   maskReport(report: AttemptReport): AttemptReport {
     const { jobId } = report.attempt;
-    if (!this.#secrets.has(jobId) || report.type === "stopped") return report;
+    if (report.type === "stopped") return report;
     if (report.type === "finished") return { ...report, result: this.#result(jobId, report.result) };
     return { ...report, error: this.#error(jobId, report.error) };
   }
@@ -104,7 +115,7 @@ export class JobCode {
 
   #result(jobId: string, result: TaskResult): TaskResult {
     const { skipped, warnings, counters } = result;
-    const named = Object.entries(counters).map(([name, count]) => [this.mask(jobId, name), count]);
+    const named = Object.entries(counters).map(([name, count]) => [this.#withoutSecrets(jobId, name), count]);
     return {
       ...result,
       ...(skipped && { skipped: this.mask(jobId, skipped) }),
