@@ -111,10 +111,10 @@ export function dial<In, Out>(
   });
 }
 
-/** OpenSSL takes the answer of a listener without TLS for a record of an unknown version, or of a wrong size. */
+/** A listener without TLS takes the handshake for a malformed request, and closes the connection. */
 function reasonOf({ message }: Error): string {
-  return /wrong version number|packet length too long/.test(message)
-    ? "it answers without TLS; to send the token unencrypted, begin its address with ws://"
+  return message.includes("before secure TLS connection")
+    ? `${message}; if it runs without TLS, begin its address with ws://`
     : message;
 }
 
