@@ -37,7 +37,9 @@ function inlineMapOf(url: string): SourceMap["payload"] | undefined {
     const code = readFileSync(new URL(url));
     const at = code.lastIndexOf(mapMark);
     if (at < 0) return undefined;
-    return JSON.parse(Buffer.from(code.toString("latin1", at + mapMark.length), "base64").toString());
+    // Other comments may follow, such as the binding of a job of chains.
+    const [encoded] = code.toString("latin1", at + mapMark.length).split("\n", 1);
+    return JSON.parse(Buffer.from(encoded!, "base64").toString());
   } catch {
     // Without a readable source map, the profile shows positions in the generated file.
     return undefined;
