@@ -20,7 +20,7 @@ export {
   pipelineOfChains,
   provideChains,
 } from "./chain/chain-job.js";
-export { ChainPipeline } from "./chain/chain-pipeline.js";
+export { ChainPipeline, undatedName } from "./chain/chain-pipeline.js";
 export { checkRounds } from "./check-rounds.js";
 export { columnsOfStep, typesOfAll } from "./column-types.js";
 export type { Effects } from "./effects/effects.js";

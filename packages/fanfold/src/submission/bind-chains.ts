@@ -14,12 +14,13 @@ import {
   type ChainPipeline,
   exportedChains,
   scriptWarnings,
+  undatedName,
 } from "@fanfold/planner";
 import { inStoreRunAt, resolveLocation, type StoreRun } from "@fanfold/stores";
 import { guessReader, makeTemporaryFolder, type SkipLimits, withTableFields } from "@fanfold/tables";
 import { loadExport } from "@fanfold/worker";
 import { warnCaller } from "../process-warnings.js";
-import { earlierPaths, guessFromLatest } from "./earlier-paths.js";
+import { changesWithTime, earlierPaths, guessFromLatest } from "./earlier-paths.js";
 import { fileList, type GivenInputs } from "./given-inputs.js";
 import { withMappedStacks } from "./mapped-stacks.js";
 
@@ -81,13 +82,18 @@ async function bindingOf(
       `The job has no input ${unknown}; its inputs: ${[...chains.inputs.keys()].join(", ")}`,
     );
   const bound: BoundInput[] = [];
+  const taken = new Map(chains.inputs);
   for (const [index, [name, input]] of [...chains.inputs].entries()) {
     const named = fileList(given.get(name) ?? []);
-    const earlier =
+    const earlier = (): Iterable<readonly string[]> =>
       isSchedule && named.length === 0
         ? earlierPaths(exported, params, index, new DueTimes({ cron: "* * * * *", timeZone }, period))
         : [];
-    bound.push({ name, ...(await boundInput(input, { given: named, earlier }, limits)) });
+    // All runs share the names of the steps, so none may have the date of the first.
+    const isDated = /\d/.test(name) && changesWithTime(earlier());
+    const own = isDated ? undatedName(input, taken) : name;
+    taken.set(own, input);
+    bound.push({ name: own, ...(await boundInput(input, { given: named, earlier: earlier() }, limits)) });
   }
   const name = chains.nameOr(basename(bundle.jobFile));
   return { name, params, inputs: bound, ...(isSchedule && { base: process.cwd() }) };

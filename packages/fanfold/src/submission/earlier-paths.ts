@@ -31,6 +31,13 @@ export function* earlierPaths(
   }
 }
 
+/** Whether the first path differs between any of the runs. */
+export function changesWithTime(runs: Iterable<Paths>): boolean {
+  const seen = new Set<string | undefined>();
+  for (const [path] of runs) if (seen.add(path).size > 1) return true;
+  return false;
+}
+
 function pathsAt(exported: unknown, params: unknown, input: number): Paths | undefined {
   try {
     const own = [...exportedChains(exported, params)!.inputs.values()][input];

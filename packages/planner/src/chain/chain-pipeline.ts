@@ -118,6 +118,14 @@ function stemOf(input: ChainInput): string {
   return portableStem(parts.findLast((part) => /^[^*?[{=.]+(\.|$)/.test(part)) ?? "input");
 }
 
+/** Names an input whose path differs from run to run without the digits of its path, which may be a date. */
+export function undatedName(input: ChainInput, taken: ReadonlyMap<string, unknown>): string {
+  if (input.type !== "files") return freeName(stemOf(input), taken);
+  const parts = withoutQuery(input.paths[0]!).split(/[/\\]/);
+  const undated = parts.map((part) => part.replace(/[-_ ]*\d(?:[-_ T]*\d)*/g, ""));
+  return freeName(stemOf({ ...input, paths: [undated.join("/")] }), taken);
+}
+
 /** It begins with a letter, because an object would move a name such as `2026` before the others. */
 function portableStem(name: string): string {
   const stem = name
