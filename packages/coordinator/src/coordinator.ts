@@ -472,7 +472,7 @@ export class Coordinator implements CommandLogEvents {
       describeCluster: () => this.#view(),
       awaitsUpgrade: () => this.#network?.awaitsUpgrade ?? false,
       describeWorkers: () => this.#engine?.describeWorkers() ?? [],
-      request: (verb, jobId, caller) => this.#clients.request(verb, jobId, caller),
+      request: (...request) => this.#clients.request(...request),
       schedules: (request, caller) => this.#clients.schedules(request, caller),
       drainWorker: (nameOrId, caller) => this.#clients.drainWorker(nameOrId, caller),
       askWorker: (question, workerId) => this.#checks.questions.ask(question, workerId),

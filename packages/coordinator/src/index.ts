@@ -16,5 +16,5 @@ export type { NodeLog } from "./ports.js";
 export { DueTimes } from "./schedules/due-times.js";
 export type { NotifyOptions } from "./schedules/notifier.js";
 export { periodName } from "./schedules/periods.js";
-export { dueTimeParam, paramsOfRun } from "./schedules/run-params.js";
+export { dueTimeOf, dueTimeParam, paramsOfRun } from "./schedules/run-params.js";
 export type { CoordinatorInside, CoordinatorWatcher, JobVerb, WatchedEvent } from "./watcher.js";

@@ -78,10 +78,10 @@ export interface CoordinatorInside {
   /** Returns the scheduler's view of its workers; empty if this replica does not lead. */
   describeWorkers(): readonly WorkerSummary[];
   /**
-   * Resolves with the log's answer; for `retry`, it has the id of the new job. @throws `NOT_LEADER`, `JOB_UNKNOWN`,
-   * `USAGE`
+   * Resolves with the log's answer; for `retry`, it has the id of the new job. With `isConfirmed`, the job may replace a
+   * newer result. @throws `NOT_LEADER`, `JOB_UNKNOWN`, `USAGE`
    */
-  request(verb: JobVerb, jobId: string, caller: Caller): Promise<RequestOutcome>;
+  request(verb: JobVerb, jobId: string, caller: Caller, isConfirmed: boolean): Promise<RequestOutcome>;
   /** Resolves with the schedules that the request is about. @throws `NOT_LEADER`, `SCHEDULE_UNKNOWN`, `NOT_OWNER` */
   schedules(request: ScheduleRequest, caller: Caller): Promise<readonly ScheduleSummary[]>;
   /** Tells the workers with this name or id to finish their tasks and leave. @throws `NOT_LEADER`, `WORKER_UNKNOWN` */

@@ -39,7 +39,7 @@ export type { JobEvent } from "./client/job-events.js";
 export { type JobResult, JobRun, type JobRunOptions } from "./client/job-run.js";
 export { LocalCluster, type LocalClusterOptions } from "./client/local-cluster.js";
 export { type ResumeOptions, resumeJob } from "./client/resume-job.js";
-export { retryJob } from "./client/retry-job.js";
+export { type RetryOptions, retryJob } from "./client/retry-job.js";
 export { type RemoteOptions, type RunOptions, runJob, submitJob } from "./client/run-job.js";
 export {
   changeSchedule,

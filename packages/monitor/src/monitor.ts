@@ -147,7 +147,7 @@ export class Monitor implements CoordinatorWatcher {
         log: () => this.#options.lines?.view() ?? { entries: [] },
         workerUrl: (workerId) => this.#workers.urlOf(workerId),
         replicaUrl: (id) => inside.peers.get(id),
-        control: (verb, jobId, caller) => this.#control(verb, jobId, caller),
+        control: (...request) => this.#control(...request),
         drainWorker: (nameOrId, caller) => inside.drainWorker(nameOrId, caller),
         askWorker: (question, workerId) => inside.askWorker(question, workerId),
         answered: (route, status) => this.#counts.answered(route, status),
@@ -303,8 +303,13 @@ export class Monitor implements CoordinatorWatcher {
     return askReplicas(this.#samples.view(cluster, id), others, { token, ca: this.#options.tls?.()?.ca });
   }
 
-  async #control(verb: JobVerb, jobId: string, caller: Caller): Promise<{ jobId: string; isNew: boolean }> {
-    const outcome = await this.#inside.request(verb, jobId, caller);
+  async #control(
+    verb: JobVerb,
+    jobId: string,
+    caller: Caller,
+    isConfirmed: boolean,
+  ): Promise<{ jobId: string; isNew: boolean }> {
+    const outcome = await this.#inside.request(verb, jobId, caller, isConfirmed);
     if (!outcome.ok) throw FanfoldError.fromReport(outcome.error);
     return { jobId: outcome.jobId, isNew: outcome.isNew };
   }

@@ -29,7 +29,13 @@ export interface MeView {
 
 /** `GET /v1/schedules` */
 export interface SchedulesView {
-  readonly schedules: readonly ScheduleSummary[];
+  readonly schedules: readonly ScheduleView[];
+}
+
+/** `GET /v1/schedules/:name` */
+export interface ScheduleView extends ScheduleSummary {
+  /** The jobs in this answer that have warned or were cancelled, by their ids. */
+  readonly results: Readonly<Record<string, "warned" | "cancelled">>;
 }
 
 /** `GET /v1/jobs`: newest first. */
@@ -41,12 +47,16 @@ export interface JobsView {
   readonly next: string | null;
   /** The number of jobs in each state, ignoring the search. */
   readonly byState: Readonly<Record<string, number>>;
+  /** How many of the jobs that have succeeded have doubts, ignoring the search. */
+  readonly warned: number;
 }
 
 /** `GET /v1/jobs/:id` */
 export interface JobView {
   readonly job: JobSummary;
   readonly spec: JobSpecView;
+  /** Set for a run of a schedule: its due time, which for a period is the end of that. */
+  readonly dueMs?: number;
   /** The DAG of stages. */
   readonly plan: Plan["stages"];
   /** Null once the job is over, as is `partitions`. */
@@ -59,7 +69,7 @@ export interface JobView {
 export interface JobSpecView {
   /** SHA-256 of the code. */
   readonly bundle: string;
-  /** The first hundred inputs. */
+  /** The first hundred inputs. Those that are made for a run of a schedule are left out until they are known, and if it has secrets. */
   readonly inputs: readonly string[];
   readonly inputsTotal: number;
   readonly reader: string;

@@ -24,6 +24,7 @@ export type {
   ProfileView,
   ReplicaView,
   SchedulesView,
+  ScheduleView,
   WorkersView,
   WorkerView,
 } from "./http-views.js";

@@ -129,7 +129,7 @@ export type {
   TaskResult,
 } from "./table/task-result.js";
 export { segmentLayoutMark } from "./table/task-result.js";
-export { assertRetriable, stepAfterFailure } from "./view/assert-retriable.js";
+export { assertRetriable, retriedJobId, retryKey, stepAfterFailure } from "./view/assert-retriable.js";
 export { describeJob, shownState } from "./view/describe-job.js";
 export { describeRuns, type RunSummary } from "./view/describe-runs.js";
 export { type DueTimeSummary, describeSchedule, type ScheduleSummary } from "./view/describe-schedule.js";

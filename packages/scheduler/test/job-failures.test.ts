@@ -191,6 +191,25 @@ describe("the error of a task", () => {
     });
   });
 
+  it.each([
+    [{ comparesErrors: true }, "boom", "dataOrCode", "each time with the same error"],
+    [{ comparesErrors: true }, "bang", "machine", "each time on worker w1"],
+    [{}, "boom", "machine", "each time on worker w1"],
+  ])(
+    "at no known record, logged with %j, has after boom and %s the cause %s",
+    (flag, second, cause, text) => {
+      const failures = ["boom", second].map((message, n) => ({
+        ...failed(0, 0, n + 1, at({ retry: "atOnce" }, message)),
+        ...flag,
+      }));
+      const table = after(tableOf(2, 1, { maxAttempts: 2 }), finished(0, 1), ...(failures as Command[]));
+      expect(theJob(table).error).toMatchObject({
+        message: expect.stringContaining(text),
+        details: { cause },
+      });
+    },
+  );
+
   it("comes at the fourth logged exit at one record, as in the logs of all releases", () => {
     const exits = Array.from({ length: 4 }, () => ({ ...at({ key: "a" }), kind: "exited" as const }));
     expect(errorAfter(tableOf(2, 1, { maxAttempts: 20 }), ...exits)?.details?.["tries"]).toBe(4);

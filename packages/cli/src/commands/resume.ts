@@ -9,6 +9,7 @@ import { type JobCommandOptions, statusJson } from "./jobs.js";
 export interface ResumeCommandOptions extends JobCommandOptions {
   readonly from?: string;
   readonly quiet: boolean;
+  readonly yes?: boolean;
   readonly external?: readonly string[];
   readonly file?: readonly string[];
   readonly secret?: readonly string[];
@@ -24,6 +25,7 @@ export async function resume(
   const run = await resumeJob(id, {
     ...targetOf(options),
     ...jobOptionsOf(options),
+    yes: options.yes === true,
     ...(jobFile === undefined ? {} : { module: jobFile }),
     ...(from === undefined ? {} : { from }),
     ...(external === undefined ? {} : { external }),

@@ -4,9 +4,12 @@ import { targetOf } from "../connection/target.js";
 import { printJson } from "../display/json-answer.js";
 import type { JobCommandOptions } from "./jobs.js";
 
-/** @throws `USAGE` for a job that has not ended, has succeeded, or failed during a commit that may have added rows. */
-export async function retry(id: string, options: JobCommandOptions): Promise<void> {
-  const run = await retryJob(id, targetOf(options));
+/** @throws `USAGE` for a job that has not ended, has succeeded, failed during a commit that may have added rows, or would replace a newer result. */
+export async function retry(
+  id: string,
+  options: JobCommandOptions & { readonly yes?: boolean },
+): Promise<void> {
+  const run = await retryJob(id, { ...targetOf(options), yes: options.yes === true });
   if (options.json) printJson({ id: run.id, retryOf: id, state: run.job?.state ?? "pending" });
   else {
     process.stdout.write(`${run.id}\n`);

@@ -21,6 +21,7 @@ import {
   type JobSummary,
   type JobTable,
   type RequestOutcome,
+  retryKey,
   type SchedulerInput,
   type ScheduleSummary,
 } from "@fanfold/scheduler";
@@ -41,6 +42,7 @@ import type { JobVerb } from "../watcher.js";
 import { assertMayUse, assertOwner, type Caller, nameOf, userOf } from "./ownership.js";
 import { pagedClientLink } from "./paged-client-link.js";
 import { accessRefusal } from "./request-access.js";
+import { assertMayStart, type StartRequest } from "./reruns.js";
 
 export const clientPath = "/v1/client";
 /** The minimum interval between updates of a job to its watchers. Each update includes all changes. */
@@ -121,14 +123,24 @@ export class ClientService {
   }
 
   /** Requests a change of a job, and resolves with the log's answer. @throws `NOT_LEADER`, `JOB_UNKNOWN`, `USAGE` */
-  async request(verb: JobVerb, jobId: string, caller: Caller): Promise<RequestOutcome> {
+  async request(verb: JobVerb, jobId: string, caller: Caller, isConfirmed = false): Promise<RequestOutcome> {
     this.#dependencies.assertLeading();
-    if (verb !== "retry") return this.#call({ type: verb, jobId, ...this.#askedBy(caller, jobId) });
+    if (verb !== "retry") {
+      const by = this.#askedBy(caller, jobId);
+      if (verb === "resume" && !isConfirmed) this.#assertMayStart({ type: verb, jobId });
+      return this.#call({ type: verb, jobId, ...by });
+    }
     const spec = this.#dependencies.specOf(jobId);
     if (spec === undefined) throw unknownJob(jobId);
     assertRetriable(this.#jobOf(jobId));
     // The key ensures that a button that is pressed twice starts only one job.
-    return this.submit({ key: `retry-${jobId}`, spec: this.#ownedBy(caller, spec) });
+    const job = { key: retryKey(jobId), spec: this.#ownedBy(caller, spec) };
+    if (!isConfirmed) this.#assertMayStart({ type: "submit", ...job });
+    return this.submit(job);
+  }
+
+  #assertMayStart(request: StartRequest): void {
+    assertMayStart(request, this.#dependencies.table(), this.#dependencies.surroundings.clock.nowMs());
   }
 
   /** Submits a job from within this process, and resolves with the log's answer. @throws `NOT_LEADER` */
@@ -268,6 +280,7 @@ export class ClientService {
     caller: Caller,
   ): void {
     if (request.type !== "describeCluster") this.#dependencies.assertLeading();
+    if (request.type === "submit" || request.type === "resume") this.#assertMayStart(request);
     switch (request.type) {
       case "hasBundle":
       case "putBundle":

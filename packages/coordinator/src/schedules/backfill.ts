@@ -11,6 +11,7 @@ import {
 } from "@fanfold/scheduler";
 import { dueTimesOf } from "./due-calendar.js";
 import { type DueTimes, dayMs } from "./due-times.js";
+import { needsConfirmation, overwriteBetweenRuns, usesDueTime } from "./newer-results.js";
 import { Periods } from "./periods.js";
 import { dueTimeParam, paramsOf } from "./run-params.js";
 
@@ -46,10 +47,10 @@ export function backfillTimes(
   const dueTimes = done.size === all.length ? all : all.filter((dueMs) => !done.has(dueMs));
   for (const each of [schedule, ...table.schedules.allAfter(schedule.name)]) {
     // A follower that ignores its due time does what it does after any other run.
-    if (each !== schedule && !(dueTimeParam in paramsOf(each.spec)) && !each.spec.options.period) continue;
+    if (each !== schedule && !usesDueTime(each.spec)) continue;
     const harm = harmOf(each, dueTimes, times, table);
     const who = each === schedule ? each.name : `${each.name}, which follows ${each.after},`;
-    if (harm !== undefined) throw usage(`${who} ${harm}. To run the backfill anyway, add --yes.`);
+    if (harm !== undefined) throw needsConfirmation(`${who} ${harm}`, "run the backfill");
   }
   return { dueTimes, leftOut: all.length - dueTimes.length };
 }
@@ -132,8 +133,9 @@ function harmOf(
   const later = outcomes.findLast(
     ({ dueMs, hasPublished }) => hasPublished && dueMs > dueTimes[0]! && !repeated.has(dueMs),
   );
-  if (schedule.spec.options.dependsOnOrder && later !== undefined)
-    return `changes rows by key without the option newer, so an old run could undo the changes of ${times.nameOfRun(later.dueMs)}`;
+  const overwrite = overwriteBetweenRuns(schedule.spec);
+  if (overwrite !== undefined && later !== undefined)
+    return `${overwrite}, so an old run could undo the changes of ${times.nameOfRun(later.dueMs)}`;
   const again = addedTimes(schedule, dueTimes, times, table);
   if (again.length > 0) {
     const others = again.length === 1 ? "" : ` and ${again.length - 1} more of these due times`;

@@ -40,6 +40,12 @@ export function specOfRun({ name, spec }: Schedule, dueMs: number, times: DueTim
   return { ...run, options, schedule: { name, dueMs, period } };
 }
 
+/** Returns the due time of a schedule's run as an instant. That of a period is its end. */
+export function dueTimeOf(spec: JobSpec): number {
+  const { dueMs, period } = spec.schedule!;
+  return period === undefined ? dueMs : Date.parse(String(Reflect.get(paramsOf(spec), "periodEnd")));
+}
+
 /** @throws `PARAMS_INVALID` */
 export function paramsOf({ params }: JobSpec): object {
   try {

@@ -30,6 +30,7 @@ import type { CommandLog, NodeLog } from "../ports.js";
 import { backfillTimes, isPublished } from "./backfill.js";
 import { calendarOf, dueTimesOf, overdueTimes } from "./due-calendar.js";
 import { DueTimes } from "./due-times.js";
+import { isOvertaken } from "./newer-results.js";
 import { paramsOf, specOfRun } from "./run-params.js";
 import { ScheduleSecrets } from "./schedule-secrets.js";
 
@@ -118,10 +119,19 @@ export class ScheduleService {
     const times = dueTimesOf(schedule, table);
     const submit = (ms: number, run: Omit<DueRun, "revision">): Promise<unknown> =>
       this.#with.submit({ spec: specOfRun(schedule, ms, times), run: { revision, ...run } });
+    // Only a backfill, which the user has asked for, may undo a later run.
+    const isBackfill = !isDue && readyDue(schedule, nowMs)?.isBackfill;
+    if (!(isDue && isTimed) && !isBackfill && isOvertaken(schedule, dueMs, nowMs))
+      return this.#change(name, { type: "drop", dueMs }, admin);
     if (!isDue) return submit(dueMs, { kind: "queued", nextMs });
     if (!isTimed || times === undefined) return submit(dueMs, { kind: "next", nextMs: null });
     if (isPublished(schedule, times.runOf(dueMs), times))
       return this.#change(name, { type: "skip", nextMs: times.next(dueMs) }, admin);
+    // A run by hand takes the latest period, which then gets no regular run.
+    if (schedule.catchUp && times.periods && isOvertaken(schedule, times.runOf(dueMs), nowMs)) {
+      const missed = [times.runOf(dueMs)];
+      return this.#change(name, { type: "skip", nextMs: times.next(dueMs), missed }, admin);
+    }
     if (schedule.catchUp) return submit(times.runOf(dueMs), { kind: "next", nextMs: times.next(dueMs) });
     const latestMs = times.latest(dueMs, nowMs);
     return submit(times.runOf(latestMs), {
@@ -137,6 +147,7 @@ export class ScheduleService {
     if (this.#resumedAfter.get(name) === lastJobId) return undefined;
     const job = log.table.keptJobs().find(({ id, spec, committedMs }) => {
       if (spec.schedule?.name !== name || committedMs === null) return false;
+      if (isOvertaken(schedule, spec.schedule.dueMs, nowMs)) return false;
       const adds = spec.options.once !== undefined || outputEffectsOf(spec).includes("adds");
       return adds && updatesOutput(spec) && outcomeAt(schedule, spec.schedule.dueMs)?.jobId === id;
     });
@@ -337,6 +348,11 @@ function nextTiming(
 }
 
 function changeOf(type: Exclude<ScheduleAction, "run">, schedule: Schedule, afterMs: number): ScheduleChange {
+  if (type === "cancel")
+    return {
+      type,
+      missed: (schedule.queue ?? []).flatMap(({ isBackfill, dueMs }) => (isBackfill ? dueMs : [])),
+    };
   if (type !== "resume") return { type };
   if (schedule.after !== undefined) return { type, nextMs: null };
   return {

@@ -237,6 +237,7 @@ const scheduleTexts = {
   resume: "was resumed",
   delete: "was deleted",
   backfill: "was given a backfill",
+  drop: "gave up a due time, because a later one is published",
   cancel: "had its backfill cancelled",
   skip: "skipped a due time whose rows were published already",
   rewind: "was corrected for a wrong clock",

@@ -45,7 +45,10 @@ export function schedulerInputOf(
     case "inputsListed": {
       const { jobId, splits = [], error, view, mark, partitions, basis, warnings, storeUsage } = message;
       const { sources } = message;
-      const outcome = error ? { error } : { splits, ...(basis && { basis }), ...(sources && { sources }) };
+      const outcome = {
+        ...(error ? { error } : { splits, ...(basis && { basis }) }),
+        ...(sources && { sources }),
+      };
       return { type: "inputsListed", workerId, jobId, outcome, view, mark, partitions, warnings, storeUsage };
     }
     case "outputsCopied":

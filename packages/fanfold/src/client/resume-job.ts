@@ -37,6 +37,8 @@ export interface ResumeOptions
   readonly module?: URL | string;
   /** The name of the first step to run again. Default: the step that failed, and those whose code is known to have changed. Steps that depend on it also run again. */
   readonly from?: string;
+  /** Resumes the job although it replaces the result of a later job or due time. */
+  readonly yes?: boolean;
 }
 
 const { reducers: _reducers, splitBytes: _splitBytes, incremental: _incremental, ...howToResume } = howToRun;
@@ -48,13 +50,14 @@ const resumeOptions: OptionNames<ResumeOptions> = {
   secrets: ["secret"],
   module: ["job", "jobFile"],
   from: ["step"],
+  yes: [],
 };
 
 /**
  * Continues a paused job, or a failed job that has kept its results. Finished work is reused, and the attempt limit of
  * failed tasks starts over. The job keeps its id, input, parameters and output.
  *
- * @throws `USAGE` for a job that has kept nothing, has succeeded, or was cancelled; `PLAN_DIFFERS` if steps
+ * @throws `USAGE` for a job that has kept nothing, has succeeded, was cancelled, or would replace a newer result; `PLAN_DIFFERS` if steps
  *   before `from` have changed, or other steps would repeat the calls of an async step; `JOB_UNKNOWN`; the errors of `submitJob`.
  */
 export async function resumeJob<J extends AnyJob | AnyPipeline = AnyJob>(
@@ -71,8 +74,9 @@ export async function resumeJob<J extends AnyJob | AnyPipeline = AnyJob>(
   try {
     const [changed, uploads = []] = (await changeFor(job, options, dir)) ?? [];
     const change = changed && { change: { ...changed, ...secrets.fields } };
+    const confirmation = options.yes === true && { isConfirmed: options.yes };
     await withStored(target, [...uploads, ...secrets.uploads], (link) =>
-      afterAborts(() => link.request({ type: "resume", jobId, ...change })),
+      afterAborts(() => link.request({ type: "resume", jobId, ...change, ...confirmation })),
     );
     if (change !== undefined && job.summary.state !== "failed") warnOfIgnored(job, change.change);
   } finally {

@@ -1,21 +1,28 @@
 /** `retryJob`: submits a job again with the same code, inputs, output and parameters. */
 import { randomUUID } from "node:crypto";
 import { FanfoldError } from "@fanfold/job";
-import { assertRetriable } from "@fanfold/scheduler";
+import { assertRetriable, retryKey } from "@fanfold/scheduler";
 import { type ClientOptions, CoordinatorClient, whileLeadersChange } from "./coordinator-client.js";
 import { JobRun } from "./job-run.js";
+
+export interface RetryOptions extends ClientOptions {
+  /** Runs the job although it replaces the result of a later job or due time. */
+  readonly yes?: boolean;
+}
 
 /**
  * Runs a failed or cancelled job again from the beginning, under a new id. To reuse finished work, call `resumeJob`.
  *
- * @throws `JOB_UNKNOWN`; `USAGE` for a job that has not ended, has succeeded, or failed during a commit that may have added rows; the errors of `submitJob`.
+ * @throws `JOB_UNKNOWN`; `USAGE` for a job that has not ended, has succeeded, failed during a commit that may have added rows, or
+ *   would replace a newer result; the errors of `submitJob`.
  */
-export async function retryJob(jobId: string, target: ClientOptions): Promise<JobRun> {
-  const key = randomUUID();
+export async function retryJob(jobId: string, options: RetryOptions): Promise<JobRun> {
+  const { yes, ...target } = options;
+  const request = { key: retryKey(jobId, randomUUID()), ...(yes === true && { isConfirmed: yes }) };
   const again = await whileLeadersChange(async () => {
     const client = await CoordinatorClient.connect(target);
     try {
-      return await submitAgain(client, jobId, key);
+      return await submitAgain(client, jobId, request);
     } finally {
       client.close();
     }
@@ -25,7 +32,11 @@ export async function retryJob(jobId: string, target: ClientOptions): Promise<Jo
   return run;
 }
 
-async function submitAgain(client: CoordinatorClient, jobId: string, key: string): Promise<string> {
+async function submitAgain(
+  client: CoordinatorClient,
+  jobId: string,
+  request: { readonly key: string; readonly isConfirmed?: true },
+): Promise<string> {
   const known = await client.request({ type: "getJob", jobId });
   if (known.type !== "job")
     throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${known.type}.`);
@@ -33,7 +44,7 @@ async function submitAgain(client: CoordinatorClient, jobId: string, key: string
   const result = await client.request({ type: "getSpec", jobId });
   if (result.type !== "spec")
     throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${result.type}.`);
-  const submitted = await client.request({ type: "submit", spec: result.spec, key });
+  const submitted = await client.request({ type: "submit", spec: result.spec, ...request });
   if (submitted.type === "accepted") return submitted.jobId;
   throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${submitted.type}.`);
 }

@@ -45,6 +45,7 @@ export interface HttpSideDependencies extends ViewSources, ProfileSources {
     verb: JobVerb,
     jobId: string,
     caller: Caller,
+    isConfirmed: boolean,
   ): Promise<{ readonly jobId: string; readonly isNew: boolean }>;
   drainWorker(nameOrId: string, caller: Caller): readonly string[];
   changeSchedule(
@@ -135,12 +136,9 @@ export class HttpSide {
       case "resume":
       case "retry":
       case "drain":
-      case "changeSchedule": {
-        const backfill = found.route.path.endsWith("/run") ? backfillIn(query) : undefined;
-        query.refuseOthers();
-        answerJson(response, 200, await this.#change(found, this.#callerOf(request), backfill));
+      case "changeSchedule":
+        answerJson(response, 200, await this.#change(found, this.#callerOf(request), query));
         return;
-      }
       case "profile":
         await this.#dependencies.confirm();
         answerJson(response, 200, await profileJob(found.params["job"] ?? "", query, this.#dependencies));
@@ -154,15 +152,14 @@ export class HttpSide {
     }
   }
 
-  async #change(
-    { route, params }: FoundRoute,
-    caller: Caller,
-    backfill?: BackfillDays,
-  ): Promise<object | undefined> {
+  async #change({ route, params }: FoundRoute, caller: Caller, query: Query): Promise<object | undefined> {
+    const backfill = route.path.endsWith("/run") ? backfillIn(query) : undefined;
+    const isConfirmed = (route.name === "retry" || route.name === "resume") && query.text("yes") === "true";
+    query.refuseOthers();
     const { job = "", worker = "", schedule = "" } = params;
     if (route.name === "drain") return { workerIds: this.#dependencies.drainWorker(worker, caller) };
     if (route.name !== "changeSchedule")
-      return await this.#dependencies.control(route.name as JobVerb, job, caller);
+      return await this.#dependencies.control(route.name as JobVerb, job, caller, isConfirmed);
     return await this.#dependencies.changeSchedule(
       schedule,
       route.path.split("/").at(-1) as ScheduleAction,

@@ -40,11 +40,19 @@ export type ClientRequest =
   | { readonly type: "hasBundle"; readonly digest: string }
   /** Stores a bundle, a part of a job's packages or files, or its secrets. It is refused if the digest does not match the code. */
   | { readonly type: "putBundle"; readonly digest: string; readonly code: Uint8Array }
-  /** Submits a job whose bundle is stored. If a known job has the same `key`, the answer refers to that job. */
-  | { readonly type: "submit"; readonly key?: string; readonly spec: JobSpec }
+  /**
+   * Submits a job whose bundle is stored. If a known job has the same `key`, the answer refers to that job. With
+   * `isConfirmed`, a job that is retried or resumed may replace a newer result.
+   */
+  | { readonly type: "submit"; readonly key?: string; readonly spec: JobSpec; readonly isConfirmed?: true }
   | { readonly type: "cancel" | "pause"; readonly jobId: string }
   /** `change` is set if a failed job is resumed with other code or options. */
-  | { readonly type: "resume"; readonly jobId: string; readonly change?: JobChange }
+  | {
+      readonly type: "resume";
+      readonly jobId: string;
+      readonly change?: JobChange;
+      readonly isConfirmed?: true;
+    }
   | { readonly type: "getJob"; readonly jobId: string }
   | { readonly type: "listJobs" }
   /** From now on, `jobChanged` and `jobLog` of this job are sent over this link. The answer has its current state. */
@@ -242,11 +250,17 @@ const clientRequest = s.variant<ClientRequest>("type", [
   ...scheduleRequests,
   s.record<Request<"hasBundle">>({ type: s.literal("hasBundle"), digest: s.digest }),
   s.record<Request<"putBundle">>({ type: s.literal("putBundle"), digest: s.digest, code: s.bytes }),
-  s.record<Request<"submit">>({ type: s.literal("submit"), key: s.optional(s.text), spec: s.jobSpec }),
+  s.record<Request<"submit">>({
+    type: s.literal("submit"),
+    key: s.optional(s.text),
+    spec: s.jobSpec,
+    isConfirmed: s.optional(s.literalTrue),
+  }),
   s.record<Extract<ClientRequest, { type: "resume" }>>({
     type: s.literal("resume"),
     jobId: s.name,
     change: s.optional(s.jobChange),
+    isConfirmed: s.optional(s.literalTrue),
   }),
   s.record<Extract<ClientRequest, { type: "cancel" | "pause" }>>({
     type: s.oneOf(["cancel", "pause"]),

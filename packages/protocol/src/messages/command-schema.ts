@@ -75,6 +75,7 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     type: s.literal("attemptsFailed"),
     atMs,
     failures: s.list(failed),
+    comparesErrors: s.optional(s.literalTrue),
   }),
   diskRanShort: s.record<Kind<"diskRanShort">>({
     type: s.literal("diskRanShort"),
@@ -169,6 +170,7 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     error: s.errorReport,
     isResumable: s.optional(s.literalTrue),
     keepMs: s.optional(s.amount),
+    sources: s.optional(s.list(s.jobSource)),
   }),
   jobOverdue: s.record<Kind<"jobOverdue">>({ type: s.literal("jobOverdue"), jobId, atMs }),
   scheduleChanged: s.record<Kind<"scheduleChanged">>({

@@ -193,7 +193,9 @@ export const scheduleChange: s.SchemaOf<ScheduleChange> = s.variant<ScheduleChan
     secrets: s.optional(s.secretsRef),
     mergedWith: s.optional(s.digest),
   }),
-  s.record<Change<"pause" | "delete" | "cancel">>({ type: s.oneOf(["pause", "delete", "cancel"]) }),
+  s.record<Change<"pause" | "delete">>({ type: s.oneOf(["pause", "delete"]) }),
+  s.record<Change<"cancel">>({ type: s.literal("cancel"), missed: s.optional(s.list(s.whole)) }),
+  s.record<Change<"drop">>({ type: s.literal("drop"), dueMs: s.whole }),
   s.record<Change<"backfill">>({
     type: s.literal("backfill"),
     dueTimes: s.list(s.whole),

@@ -101,7 +101,7 @@ export class BackgroundWork {
     planning.partitions = partitions;
     planning.warnings = warnings;
     planning.basis = "error" in outcome ? undefined : outcome.basis;
-    planning.sources = "error" in outcome ? undefined : outcome.sources;
+    planning.sources = outcome.sources;
     if ("error" in outcome) {
       const isOwn = view !== undefined && this.#pool.size > 1;
       const { error } = outcome;
@@ -143,7 +143,8 @@ export class BackgroundWork {
     if (planning.candidates.length > 0 && planning.tried.size < listersMax) this.#ask(run, nowMs);
     else {
       run.isPlanProposed = true;
-      this.#outbox.propose({ type: "jobFailed", jobId: run.job.id, atMs: nowMs, error: planning.error! });
+      const failure = { error: planning.error!, ...(planning.sources && { sources: planning.sources }) };
+      this.#outbox.propose({ type: "jobFailed", jobId: run.job.id, atMs: nowMs, ...failure });
     }
   }
 

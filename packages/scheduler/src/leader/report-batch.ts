@@ -36,7 +36,7 @@ export class ReportBatch {
   flush(atMs: number, outbox: Outbox): void {
     if (this.#failures.length > 0) {
       for (const failures of pagesOf(this.#failures, outbox.pageBytes))
-        outbox.propose({ type: "attemptsFailed", atMs, failures });
+        outbox.propose({ type: "attemptsFailed", atMs, failures, comparesErrors: true });
       this.#failures = [];
     }
     if (this.#results.length === 0 || this.#inFlight !== undefined) return;

@@ -123,7 +123,7 @@ export type SchedulerInput =
             readonly basis?: Basis;
             readonly sources?: readonly JobSource[];
           }
-        | { readonly error: ErrorReport };
+        | { readonly error: ErrorReport; readonly sources?: readonly JobSource[] };
       /**
        * How this worker sees the job's files, for comparison with other workers. Absent if the listing is the
        * same for every worker, as for files in object stores.

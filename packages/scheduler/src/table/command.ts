@@ -111,6 +111,8 @@ export interface AttemptsFailed {
   readonly type: "attemptsFailed";
   readonly atMs: number;
   readonly failures: readonly FailedAttempt[];
+  /** Blames the data or the code if a task has always thrown the same error, also at no known record. Leaders before 0.11.0 leave it out. */
+  readonly comparesErrors?: true;
 }
 
 /**
@@ -243,6 +245,8 @@ export interface JobFailed extends JobCommand {
   readonly isResumable?: true;
   /** Sets the job's option `keepMs`. */
   readonly keepMs?: number;
+  /** Set if the job has `bindsInputs`: the inputs that could not be listed. */
+  readonly sources?: readonly JobSource[];
 }
 
 /** The job's deadline has passed. It fails and keeps its results, unless its commit is decided. */

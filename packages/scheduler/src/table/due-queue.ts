@@ -71,6 +71,12 @@ export function readyDue({ queue = [] }: DueState, nowMs: number): QueuedDue | u
   return queue.find(({ retry }) => retry === undefined || retry.atMs <= nowMs);
 }
 
+/** Returns the id of the due time's failed job, if another try of it waits. */
+export function awaitingTry(state: DueState, dueMs: number): string | undefined {
+  const waits = state.queue?.some((due) => due.dueMs === dueMs && due.retry !== undefined);
+  return waits ? outcomeAt(state, dueMs)?.jobId : undefined;
+}
+
 export function hasRoomFor({ queue = [] }: DueState, times: readonly number[]): boolean {
   return new Set([...queue.map(({ dueMs }) => dueMs), ...times]).size <= queuedDueTimesMax;
 }

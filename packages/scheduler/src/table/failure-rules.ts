@@ -24,6 +24,7 @@ import {
   fetchRoundsMax,
   recordFailureWorkers,
 } from "../limits.js";
+import type { AttemptsFailed } from "./command.js";
 import type { JobRecord } from "./job-record.js";
 import { type StageTable, taskLabel } from "./stage-table.js";
 import type { TableEvent } from "./table-event.js";
@@ -37,7 +38,7 @@ const historyTextMax = 500;
 export function applyFailure(
   job: JobRecord | undefined,
   failure: FailedAttempt,
-  atMs: number,
+  { atMs, comparesErrors }: AttemptsFailed,
   events: TableEvent[],
 ): void {
   const { attempt, workerId } = failure;
@@ -62,7 +63,8 @@ export function applyFailure(
   }
   const tries = stage.failuresOf(attempt.task, kind);
   if (isConclusive || tries >= triesMax(job, kind) || isHopeless(stage, attempt.task, record)) {
-    job.fail(taskError(stage, failure, tries, record), atMs, events);
+    const isRepeated = comparesErrors === true && record === undefined && isRepeatedError(stage, failure);
+    job.fail(taskError(stage, failure, { tries, record, isRepeated }), atMs, events);
     return;
   }
   events.push({
@@ -114,6 +116,14 @@ function isFinal(stage: StageTable, task: number, error: ErrorReport, record: st
   return failures.some((known) => known.record === record && wordsOf(known.message) === words);
 }
 
+/** Whether all attempts have thrown the same error, which is not a transient one. A row after a sort has no place to compare. */
+function isRepeatedError(stage: StageTable, { attempt, error }: FailedAttempt): boolean {
+  const retry = error.details?.["retry"];
+  const failures = (stage.failures.get(attempt.task) ?? []).filter(({ kind }) => kind !== "fetchFailed");
+  const isSame = failures.every(({ message }) => wordsOf(message) === wordsOf(error.message));
+  return (retry === "once" || retry === "atOnce") && failures.length >= 2 && isSame;
+}
+
 /**
  * Normalizes a message for comparison. Numbers are masked, because times and addresses differ between
  * attempts.
@@ -161,17 +171,17 @@ function causeOf(stage: StageTable, task: number, record: string | undefined): C
 function taskError(
   stage: StageTable,
   { attempt, workerId, error }: FailedAttempt,
-  tries: number,
-  record: string | undefined,
+  { tries, record, isRepeated }: { tries: number; record: string | undefined; isRepeated: boolean },
 ): ErrorReport {
   const kind = stage.stage.kind;
   const times = tries === 1 ? "once" : `${tries} times`;
   const { retry, ...details } = (error.details ?? {}) as { readonly [name: string]: unknown };
   const isMistake = retry === "never";
-  const cause = isMistake ? "dataOrCode" : causeOf(stage, attempt.task, record);
+  const cause = isMistake || isRepeated ? "dataOrCode" : causeOf(stage, attempt.task, record);
   // Name the worker if the input has changed, because the file may differ on that worker alone.
   const where = error.code === "INPUT_CHANGED" ? ` on worker ${workerId}` : "";
-  const how = isMistake ? where : ` ${times}${verdicts[cause](workerId)}`;
+  const verdict = isRepeated ? ", each time with the same error" : verdicts[cause](workerId);
+  const how = isMistake ? where : ` ${times}${verdict}`;
   return {
     ...error,
     message: `${taskLabel(stage.stage, attempt.task)} failed${how}: ${error.message}`,

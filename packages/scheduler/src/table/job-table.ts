@@ -18,6 +18,7 @@ import {
 } from "../limits.js";
 import { type AccessList, changeAccess, noAccess } from "./access-list.js";
 import { type Command, isKnownCommand, type JobResumed, type JobSubmitted } from "./command.js";
+import { awaitingTry } from "./due-queue.js";
 import { applyFailure, asksForFallback } from "./failure-rules.js";
 import { isIdleRun } from "./idle-runs.js";
 import { JobRecord } from "./job-record.js";
@@ -31,7 +32,7 @@ import { applyResult, changesLayout } from "./result-rules.js";
 import { fallBack, publicationRefusal, resumeFailed, startOver, supersede } from "./resume-rules.js";
 import { rollBackFor } from "./rollback-rules.js";
 import type { Roster } from "./roster.js";
-import { type DueRun, ScheduleList, type StopReason } from "./schedule-list.js";
+import { type DueRun, type ScheduleChanged, ScheduleList, type StopReason } from "./schedule-list.js";
 import { checkSnapshot } from "./snapshot-fields.js";
 import { applyToJob, failIfDoubtful, type JobCommand, noteAborted } from "./state-rules.js";
 import type { TableEvent } from "./table-event.js";
@@ -311,7 +312,7 @@ export class JobTable {
       case "attemptsFailed":
         for (const failure of command.failures) {
           const job = this.#jobs.get(failure.attempt.jobId);
-          applyFailure(job, failure, command.atMs, events);
+          applyFailure(job, failure, command, events);
           if (job?.takesResults && asksForFallback(failure))
             fallBack(job, failure.error, command.atMs, events);
         }
@@ -337,11 +338,9 @@ export class JobTable {
       case "accessChanged":
         this.#access = changeAccess(this.#access, command.change, command.atMs);
         break;
-      case "scheduleChanged": {
-        const error = this.#schedules.change(command, this.#access);
-        if (error !== undefined) events.push({ type: "scheduleRefused", error });
+      case "scheduleChanged":
+        this.#changeSchedule(command, events);
         break;
-      }
       case "noticesChanged":
         this.#notices = changeNotices(this.#notices, command);
         break;
@@ -353,6 +352,18 @@ export class JobTable {
         if (job?.isKept === true) this.#applyToKept(job, command, events);
         else if (job !== undefined && !job.isFinished) applyToJob(job, command, events);
       }
+    }
+  }
+
+  #changeSchedule(command: ScheduleChanged, events: TableEvent[]): void {
+    const { name, change, atMs } = command;
+    const before = this.#schedules.get(name);
+    const error = this.#schedules.change(command, this.#access);
+    if (error !== undefined) events.push({ type: "scheduleRefused", error });
+    else if (change.type === "drop") {
+      // The failure of a run is not posted while it has a further try.
+      const failed = this.#jobs.get(awaitingTry(before!, change.dueMs) ?? "");
+      if (failed?.error !== undefined) this.#notices = noteOutcome(this.#notices, failed, atMs);
     }
   }
 

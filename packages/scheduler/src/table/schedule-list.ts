@@ -80,8 +80,11 @@ export type ScheduleChange =
       readonly secrets?: SecretsRef;
       readonly mergedWith?: string;
     }
-  /** `cancel` drops the waiting due times of backfills. */
-  | { readonly type: "pause" | "delete" | "cancel" }
+  | { readonly type: "pause" | "delete" }
+  /** Drops the waiting due times of backfills, which are `missed`. */
+  | { readonly type: "cancel"; readonly missed?: readonly number[] }
+  /** Gives up a waiting due time, because its run would undo that of a later one. */
+  | { readonly type: "drop"; readonly dueMs: number }
   /** Queues due times. It is refused unless the schedule still has the `revision` for which they were checked. */
   | {
       readonly type: "backfill";
@@ -91,7 +94,7 @@ export type ScheduleChange =
     }
   /**
    * `resume` skips the due times before `nextMs`, which are `missed`. `rewind` corrects a time that a wrong clock has caused. `skip`
-   * passes a due time whose rows are published already.
+   * passes a due time whose rows are published already, or one that is `missed` because a later one is published.
    */
   | {
       readonly type: "resume" | "rewind" | "skip";
@@ -199,7 +202,10 @@ export class ScheduleList {
         this.#byName.delete(name);
         break;
       case "cancel":
-        this.#byName.set(name, { ...withoutBackfill(before!), revision });
+        this.#byName.set(name, { ...missing(withoutBackfill(before!), change.missed), revision });
+        break;
+      case "drop":
+        this.#byName.set(name, { ...dropped(before!, change.dueMs), revision });
         break;
       case "backfill":
         return this.#backfill(before!, revision, change);
@@ -213,12 +219,14 @@ export class ScheduleList {
         // A leader whose clock is behind must not bring back a due time that has had its run.
         const nextMs = change.nextMs === null ? null : Math.max(change.nextMs, rest.nextMs ?? 0);
         const resumed = { ...rest, ...grantOf(isRevoked ? command.grant : grant), revision, nextMs };
-        this.#byName.set(name, change.missed ? withMissed(withRecord(resumed), change.missed) : resumed);
+        this.#byName.set(name, missing(resumed, change.missed));
         break;
       }
-      case "skip":
-        this.#byName.set(name, { ...before!, revision, nextMs: change.nextMs, computedMs: atMs });
+      case "skip": {
+        const { nextMs, missed } = change;
+        this.#byName.set(name, { ...missing(before!, missed), revision, nextMs, computedMs: atMs });
         break;
+      }
       case "rewind": {
         const { lastDueMs: _wrong, ...rest } = before!;
         this.#byName.set(name, { ...rest, revision, nextMs: change.nextMs, computedMs: atMs });
@@ -431,6 +439,17 @@ function withoutOutdated(follower: Schedule): Schedule {
     needsOutput || (retry !== undefined && !isBackfill);
   const times = follower.queue?.filter(isOutdated).map(({ dueMs }) => dueMs);
   return times?.length ? withMissed(withoutQueued(withRecord(follower), isOutdated), times) : follower;
+}
+
+function missing(schedule: Schedule, times: readonly number[] | undefined): Schedule {
+  return times ? withMissed(withRecord(schedule), times) : schedule;
+}
+
+/** A backfill that has taken the place of the due time since the proposal stays. */
+function dropped(schedule: Schedule, dueMs: number): Schedule {
+  const rest = withoutQueued(schedule, (due) => due.dueMs === dueMs && !due.isBackfill);
+  const isNext = rest.after !== undefined && rest.nextMs === dueMs;
+  return missing(isNext ? { ...rest, nextMs: null } : rest, [dueMs]);
 }
 
 /** The runs before the first recorded one are unknown. */

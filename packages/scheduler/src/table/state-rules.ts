@@ -69,6 +69,7 @@ export function applyToJob(job: JobRecord, command: JobCommand, events: TableEve
     case "jobFailed":
       if (command.keepMs !== undefined)
         job.spec = { ...job.spec, options: { ...job.spec.options, keepMs: command.keepMs } };
+      if (command.sources !== undefined) job.spec = withBoundSources(job.spec, command.sources);
       job.fail(command.error, command.atMs, events, command.isResumable);
       break;
     case "jobOverdue":

@@ -24,7 +24,7 @@ import type { OutputFile, SkippedRecords } from "./task-result.js";
  * command or snapshot changes, or the effect of a command. Otherwise, replicas with different builds would derive
  * different tables from the same log.
  */
-export const tableFormat = 12;
+export const tableFormat = 13;
 /**
  * The formats that can be read. Each adds only optional fields, whose absence keeps the old meaning. Format 4
  * adds pipeline plans, and stages that were skipped, dropped or split. Format 5 adds the roster, former
@@ -35,9 +35,10 @@ export const tableFormat = 12;
  * releases of a job's client and workers, and the command `jobMoved`. Format 11 adds pieces that are files, combined
  * partitions, the exact sizes of up to 256 partitions, and the queues, outcomes and policies of schedules. Format 12 adds
  * coalesced partitions, samples of more splits, the exact sizes of large partitions, the command `diskRanShort`,
- * and votes whose files take several commands.
+ * and votes whose files take several commands. Format 13 adds due times that are dropped, or missed by a `cancel` or a `skip`,
+ * `comparesErrors`, and the inputs of a failed listing.
  */
-export const tableFormatsRead: readonly number[] = [3, 4, 5, 6, 7, 8, 9, 10, 11, tableFormat];
+export const tableFormatsRead: readonly number[] = [3, 4, 5, 6, 7, 8, 9, 10, 11, 12, tableFormat];
 
 export interface TableSnapshot {
   /** The format version of this snapshot, one of `tableFormatsRead`. */

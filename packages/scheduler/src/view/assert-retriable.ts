@@ -20,6 +20,15 @@ export function assertRetriable(job: EndedJob): void {
     );
 }
 
+/** Returns the idempotency key of a retry, which tells the leader what is retried. Retries with the same `id` start one job. */
+export function retryKey(jobId: string, id?: string): string {
+  return id === undefined ? `retry-${jobId}` : `retry-${jobId}/${id}`;
+}
+
+export function retriedJobId(key: string): string | undefined {
+  return /^retry-([^/]+)/.exec(key)?.[1];
+}
+
 /** Says how to go on after a job has failed or was cancelled, in words that end with a command. */
 export function stepAfterFailure(job: EndedJob): string {
   const { id, keptUntilMs } = job;

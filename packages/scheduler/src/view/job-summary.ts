@@ -1,7 +1,7 @@
 /** A job's summary: plain data for `status --json`, progress displays and the web page. */
 import type { CallCounts, ErrorReport, Load, StoreUsage } from "@fanfold/job";
 import type { ManifestSummary, PublishedFile } from "../table/command.js";
-import type { JobState } from "../table/job-spec.js";
+import type { JobState, ScheduledRun } from "../table/job-spec.js";
 import type { TaskReuse } from "../table/reuse-metrics.js";
 
 /** The public states of a job. `preparing` is shown as `committing`. */
@@ -15,8 +15,8 @@ export interface JobSummary {
   readonly name: string;
   /** The user who submitted the job; absent in an embedded cluster, and for jobs of earlier builds. */
   readonly owner?: string;
-  /** Set for a run of a schedule: its name, and the due time in milliseconds since 1970. */
-  readonly schedule?: { readonly name: string; readonly dueMs: number };
+  /** Set for a run of a schedule: its name, its period, and the due time in milliseconds since 1970. */
+  readonly schedule?: ScheduledRun;
   /** The user who paused or cancelled the job. */
   readonly stoppedBy?: string;
   /** How often stages ran again because a lost output was recomputed with other rows, since the submission or the last resume. */

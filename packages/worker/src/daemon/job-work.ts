@@ -145,21 +145,25 @@ export class JobWork {
     // A repeated call begins at the first batch again.
     const take = (index: number, batch: readonly Split[]): void =>
       void batches.splice(index, batches.length, batch);
+    // A failed listing also reports the inputs of its run, so that the job shows them.
+    let bound: Partial<Pick<ListOrder, "sources">> = {};
     try {
-      const { warnings = [], ...bound } =
+      const { warnings = [], ...inputs } =
         binding === undefined
           ? {}
           : await this.#openings.bind(order, this.#dependencies.code.of(jobId, binding.bundle));
+      bound = inputs;
       for (const warning of warnings) warn(warning);
       const answer = await storage
         .of(jobId)
         .listInputs(take, { ...order, ...bound, isAlone: this.#isAlone }, open, warn);
-      if (answer.type !== "inputsListed" || answer.splits === undefined) return answer;
+      if (answer.type !== "inputsListed") return answer;
+      if (answer.splits === undefined) return { ...answer, ...bound };
       return withWarnings({ ...answer, ...bound, splits: answer.splits.concat(...batches) });
     } catch (cause) {
       // With a view, the leader tries other workers.
       const error = FanfoldError.from(cause, "INPUT_UNREADABLE");
-      return { type: "inputsListed", jobId, error: error.toReport(), view: viewOfError(error) };
+      return { type: "inputsListed", jobId, error: error.toReport(), view: viewOfError(error), ...bound };
     }
   }
 

@@ -1,0 +1,209 @@
+import { encodeValue } from "@fanfold/records";
+import { type JobSpec, type OutputEffect, retryKey, type SpecOptions } from "@fanfold/scheduler";
+import { describe, expect, it } from "vitest";
+import { assertMayStart, type StartRequest } from "../src/clients/reruns.js";
+import { Cluster, hourMs, minuteMs, specOf } from "./scheduled-cluster.js";
+
+type Kind = [name: string, effects: OutputEffect[], options: Partial<SpecOptions>];
+
+const mode = "replace-partitions";
+const overwriting: Kind[] = [
+  ["replaces a whole output", ["replacesAll"], { force: true, period: "day" }],
+  ["replaces a whole output", ["replacesAll"], { force: true }],
+  ["changes rows by key", [], { mode: "append", dependsOnOrder: true }],
+  ["replaces (its|the same) partition", [], { mode, partition: { shop: "Ulm" } }],
+];
+const harmless: Kind[] = [
+  ["appends", ["adds"], { mode: "append" }],
+  ["states its period as the partition", [], { mode, period: "day", partition: { day: "" } }],
+  ["upserts with newer", [], { mode: "append" }],
+];
+
+function refusalOf(cluster: Cluster, request: StartRequest): string | undefined {
+  try {
+    assertMayStart(request, cluster.table, cluster.nowMs);
+    return undefined;
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
+function retryOf(cluster: Cluster, jobId: string): StartRequest {
+  return { type: "submit", key: retryKey(jobId, "x"), spec: cluster.table.job(jobId)!.spec };
+}
+
+/** Runs a day for each outcome, and returns the ids of the runs. */
+async function days(cluster: Cluster, ...outcomes: Parameters<Cluster["end"]>[1][]): Promise<string[]> {
+  const ids: string[] = [];
+  for (const how of outcomes) {
+    cluster.nowMs += 24 * hourMs;
+    ids.push((await cluster.tick()).at(-1)!);
+    cluster.end(ids.at(-1)!, how);
+  }
+  return ids;
+}
+
+async function scheduled(
+  effects: OutputEffect[],
+  options: Partial<SpecOptions>,
+  retryForMs = 0,
+): Promise<Cluster> {
+  const cluster = new Cluster("2027-06-01T12:00Z");
+  await cluster.set("load", effects, { options, retryForMs });
+  return cluster;
+}
+
+describe("a retry of a failed day", () => {
+  it.each(overwriting)(
+    "needs a confirmation after a later day, if the schedule %s: %j %j",
+    async (how, effects, options) => {
+      const cluster = await scheduled(effects, options);
+      const [old, later, newest] = await days(cluster, "fails", "succeeds", "fails");
+      const retry = retryOf(cluster, old!);
+      expect(refusalOf(cluster, retry)).toMatch(new RegExp(`${how}.* job ${later} .*add --yes`));
+      // Clients of 0.10.0 do not say which job they retry.
+      expect(refusalOf(cluster, { ...retry, key: "any" } as StartRequest)).toContain("add --yes");
+      expect(refusalOf(cluster, { ...retry, isConfirmed: true })).toBeUndefined();
+      expect(refusalOf(cluster, retryOf(cluster, newest!))).toBeUndefined();
+      await expect(cluster.backfill("load", "2027-06-01", "2027-06-01")).rejects.toThrow("add --yes");
+      cluster.apply({ type: "jobDiscarded", jobId: later!, atMs: cluster.nowMs });
+      cluster.changeLeader();
+      expect(refusalOf(cluster, retry)).toMatch(/would undo that for 2027-06-0.*add --yes/);
+    },
+  );
+
+  it.each(harmless)("needs none if the schedule %s", async (_, effects, options) => {
+    const cluster = await scheduled(effects, options);
+    const [old] = await days(cluster, "fails", "succeeds");
+    expect(refusalOf(cluster, retryOf(cluster, old!))).toBeUndefined();
+  });
+
+  it("needs none if the later days have failed, and waits for one that runs", async () => {
+    const cluster = await scheduled(["replacesAll"], { force: true });
+    const [old] = await days(cluster, "fails", "fails");
+    expect(refusalOf(cluster, retryOf(cluster, old!))).toBeUndefined();
+    cluster.nowMs += 24 * hourMs;
+    const [running] = await cluster.tick();
+    expect(refusalOf(cluster, retryOf(cluster, old!))).toContain(`job ${running} is about to write`);
+    cluster.end(running!, "fails in its commit");
+    expect(refusalOf(cluster, retryOf(cluster, old!))).toContain("add --yes");
+  });
+});
+
+describe("a job without a schedule, whose output a later job has written", () => {
+  function after(first: Partial<SpecOptions>, later: Partial<JobSpec>, options = first): Cluster {
+    const cluster = new Cluster("2027-06-01T12:00Z");
+    const plain = (own: Partial<SpecOptions>): JobSpec => {
+      const spec = specOf("load", [], own);
+      const { outputEffects: _, ...options } = spec.options;
+      return { ...spec, options };
+    };
+    const at = { atMs: cluster.nowMs };
+    cluster.apply({ type: "jobSubmitted", jobId: "old", ...at, spec: plain(first) });
+    cluster.apply({
+      type: "jobPlanned",
+      jobId: "old",
+      ...at,
+      from: 0,
+      splits: [],
+      partitions: 0,
+      isLast: true,
+    });
+    const error = { code: "OUTPUT_BUSY", message: "no" } as const;
+    cluster.apply({ type: "jobFailed", jobId: "old", ...at, error, isResumable: true });
+    cluster.apply({ type: "jobSubmitted", jobId: "new", ...at, spec: { ...plain(options), ...later } });
+    cluster.end("new");
+    return cluster;
+  }
+  const refused = (cluster: Cluster): string[] =>
+    [retryOf(cluster, "old"), { type: "resume", jobId: "old" } as const].flatMap(
+      (request) => /To (\w+) the job anyway/.exec(refusalOf(cluster, request) ?? "")?.[1] ?? [],
+    );
+  const otherDay = { params: encodeValue({ day: 2 }) };
+  const partitionOf = (day: string): Partial<SpecOptions> => ({ mode, partition: { day } });
+
+  it("cannot replace that result without a confirmation", () => {
+    for (const later of [otherDay, { inputs: ["/other"] }, { bundle: "c".repeat(64) }])
+      expect(refused(after({ force: true }, later))).toEqual(["retry", "resume"]);
+    expect(refused(after(partitionOf("1"), otherDay))).toEqual(["retry", "resume"]);
+  });
+
+  it("can be retried, but not resumed with its old rows, if the later job was the same", () => {
+    expect(refused(after({ force: true }, {}))).toEqual(["resume"]);
+  });
+
+  it("needs no confirmation to append, or for another partition or folder", () => {
+    expect(refused(after({ mode: "append" }, otherDay))).toEqual([]);
+    expect(refused(after(partitionOf("1"), otherDay, partitionOf("2")))).toEqual([]);
+    expect(refused(after({ force: true }, { ...otherDay, out: "/elsewhere" }))).toEqual([]);
+  });
+});
+
+describe("a run that the schedule starts itself", () => {
+  /** The first day fails, and its next try comes after the second has succeeded. */
+  async function withLateDay(cluster: Cluster): Promise<void> {
+    await days(cluster, "fails", "succeeds");
+    for (let round = 0; round < 3; round += 1) await cluster.settle();
+  }
+
+  it.each(overwriting.slice(2))(
+    "is not tried again after a later day if it %s, and is reported",
+    async (_, effects, options) => {
+      const cluster = await scheduled(effects, options, 48 * hourMs);
+      await withLateDay(cluster);
+      expect(await cluster.calendar("load")).toEqual(["06-02 failed", "06-03 succeeded"]);
+      expect(cluster.table.notices.pending).toMatchObject([{ error: { message: "late" } }]);
+    },
+  );
+
+  it.each(harmless)("is tried again after a later day if it %s", async (_, effects, options) => {
+    const cluster = await scheduled(effects, options, 48 * hourMs);
+    await withLateDay(cluster);
+    expect(await cluster.calendar("load")).toEqual(Array(2).fill(expect.stringContaining("succeeded")));
+  });
+
+  it.each([
+    [["replacesAll"], "06-01 missed"],
+    [[], "06-01 succeeded"],
+  ] as const)("follows a late day only if it replaces nothing: %j", async (effects, first) => {
+    const cluster = await scheduled([], { mode: "append", period: "day" }, 48 * hourMs);
+    await cluster.set("report", effects, { after: "load", options: { period: "day" } });
+    await days(cluster, "fails");
+    cluster.nowMs += 24 * hourMs;
+    cluster.end((await cluster.tick())[0]!);
+    // The follower publishes the second day before the first day's next try ends.
+    for (const jobId of (await cluster.tick()).reverse()) cluster.end(jobId);
+    for (let round = 0; round < 3; round += 1) await cluster.settle();
+    expect(await cluster.calendar("load")).toEqual(["06-01 succeeded", "06-02 succeeded"]);
+    expect(await cluster.calendar("report")).toEqual([first, "06-02 succeeded"]);
+  });
+
+  it("does not catch up on days before one that was run by hand", async () => {
+    const cluster = new Cluster("2027-06-01T12:00Z");
+    await cluster.set("load", ["replacesAll"], { catchUp: true, options: { period: "day" } });
+    await days(cluster, "succeeds");
+    cluster.nowMs += 48 * hourMs + minuteMs;
+    const spec = {
+      ...specOf("load", ["replacesAll"], { period: "day" }),
+      schedule: { name: "load", dueMs: Date.parse("2027-06-03"), period: "2027-06-03" },
+    };
+    const run = { kind: "byHand", revision: "any", nextMs: null } as const;
+    cluster.apply({ type: "jobSubmitted", jobId: "now", atMs: cluster.nowMs, spec, run });
+    cluster.end("now");
+    for (let round = 0; round < 3; round += 1) await cluster.settle();
+    expect(await cluster.calendar("load")).toEqual(["06-01 succeeded", "06-02 missed", "06-03 succeeded"]);
+  });
+
+  it("is not held up by a day that a wrong clock has published", async () => {
+    const cluster = await scheduled([], { mode: "append", dependsOnOrder: true }, 2 * hourMs);
+    const { nowMs } = cluster;
+    cluster.nowMs += 1_000 * 24 * hourMs;
+    await cluster.settle();
+    cluster.nowMs = nowMs + 48 * hourMs;
+    await cluster.tick();
+    await days(cluster, "fails");
+    cluster.nowMs += hourMs;
+    await cluster.settle();
+    expect(await cluster.calendar("load")).toContain("06-04 succeeded");
+  });
+});
