@@ -1,8 +1,22 @@
 import { fileURLToPath } from "node:url";
-import { defineConfig } from "vite";
+import { adviceCodes } from "@fanfold/job";
+import { defineConfig, type Plugin } from "vite";
+
+/** The page only asks which warnings are advice, so it leaves out the text that explains each code. */
+const withoutExplanations: Plugin = {
+  name: "without-explanations",
+  load: {
+    filter: { id: /[/\\]warning-codes\.js$/ },
+    handler() {
+      const codes = Object.fromEntries(Object.keys(adviceCodes).map((code) => [code, 0]));
+      return `export const adviceCodes = ${JSON.stringify(codes)}, doubtCodes = {};`;
+    },
+  },
+};
 
 export default defineConfig({
   root: fileURLToPath(new URL(".", import.meta.url)),
+  plugins: [withoutExplanations],
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
   build: {
     outDir: "page",

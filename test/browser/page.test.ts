@@ -378,7 +378,7 @@ describe.skipIf(chromiumPath === undefined)("the page", { timeout: 180_000 }, ()
     await page.getByRole("figure", { name: "January 2025" }).getByTitle("2025-01-01: waiting").waitFor();
     await expectAccessible(page);
     await page.getByRole("button", { name: "Cancel backfill" }).click();
-    await page.getByTitle("2025-01-01: waiting").waitFor({ state: "detached" });
+    await page.getByTitle("2025-01-01: missed").waitFor();
     writeFileSync(input, "word\n");
 
     const waiting = [

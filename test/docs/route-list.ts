@@ -23,7 +23,7 @@ const descriptions: Readonly<Record<RouteName, string>> = {
   jobEvents: "The events of one job.",
   stream:
     "Server-sent events: `hello`, `cluster`, `jobs` and `events`, which resumes after `Last-Event-ID`. With `?job=ID`, also `logs`, and `attempts` with the current version. A coordinator serves 200 streams, and closes one whose client does not read.",
-  jobs: "Up to 200 jobs, newest first; takes `?search=&state=&limit=&before=`. For the next page, pass `next` as `before`.",
+  jobs: "Up to 200 jobs, newest first; takes `?search=&state=&limit=&before=`. The state `warned` selects the [successes with a mark](page.md#runs-that-warned). For the next page, pass `next` as `before`.",
   job: "The job, its submission and its plan.",
   stage: "Quantiles, histograms, the cause of skew, and the slowest tasks.",
   attempts:
@@ -35,11 +35,13 @@ const descriptions: Readonly<Record<RouteName, string>> = {
     "Records a CPU profile; takes `?durationMs=&task=`. Returns functions in `frames`, the call tree in `nodes`, and the node of each sample in `samples`.",
   cancel: "Cancels the job.",
   pause: "Pauses the job.",
-  resume: "Resumes the job.",
+  resume:
+    "Resumes the job. If it would [replace a newer result](schedules.md#old-runs-and-newer-results), this needs `?yes=true`.",
   retry:
-    "Submits a failed or cancelled job again, and returns the new `jobId`. A repeated request returns the same id.",
+    "Submits a failed or cancelled job again, and returns the new `jobId`. A repeated request returns the same id. Takes `?yes=true`, like `resume`.",
   schedules: "The schedules.",
-  schedule: "One schedule, with its runs.",
+  schedule:
+    "One schedule, with its runs and due times. `results` names those of their jobs that were `cancelled` or have `warned`.",
   changeSchedule:
     "The same as this subcommand of `fanfold schedules`. `run` takes `from`, `to` and `yes=true`.",
   drain: "Lets a worker finish its tasks and leave.",

@@ -169,11 +169,20 @@ export function parentOf(pid: number): number | undefined {
   }
 }
 
-afterEach(async () => {
-  const ended = [...living].map((started) => {
+/** Keeps the processes and folders so far for all tests of a file. Return the result from `beforeAll`, which then removes them. */
+export function keptForAllTests(): () => Promise<void> {
+  const [processes, dirs] = [[...living], folders.splice(0)];
+  living.clear();
+  return () => remove(processes, dirs);
+}
+
+async function remove(processes: readonly FanfoldProcess[], dirs: readonly string[]): Promise<void> {
+  const ended = processes.map((started) => {
     started.child.kill("SIGKILL");
     return started.finished;
   });
   await Promise.all(ended);
-  for (const dir of folders.splice(0)) rmSync(dir, { recursive: true, force: true });
-});
+  for (const dir of dirs) rmSync(dir, { recursive: true, force: true });
+}
+
+afterEach(() => remove([...living], folders.splice(0)));

@@ -1,10 +1,26 @@
 /** Arranges the due times of a schedule by month and day, in the same way for the page and the command. */
 import type { DueTimeSummary } from "@fanfold/scheduler";
+import type { RunResults } from "./job-results.js";
 
-export type DueState = DueTimeSummary["state"];
+export type DueState = DueTimeSummary["state"] | RunResults[string];
 
 /** A day with several due times shows the first of their states in this list. */
-const dueStates: readonly DueState[] = ["running", "failed", "missed", "waiting", "succeeded"];
+const dueStates: readonly DueState[] = [
+  "running",
+  "failed",
+  "cancelled",
+  "missed",
+  "waiting",
+  "warned",
+  "succeeded",
+];
+
+type ShownDue = Pick<DueTimeSummary, "jobId"> & { readonly state: DueState };
+
+/** Returns the state of a due time, refined by the result of its job. */
+export function dueState({ state, jobId = "" }: DueTimeSummary, results: RunResults): DueState {
+  return state === "waiting" ? state : (results[jobId] ?? state);
+}
 
 export interface CalendarDay {
   readonly date: string;
@@ -25,9 +41,13 @@ export interface CalendarMonth {
 }
 
 /** Returns the months that have any due time, oldest first. */
-export function calendarMonths(dueTimes: readonly DueTimeSummary[]): CalendarMonth[] {
-  const byDay = new Map<string, DueTimeSummary[]>();
-  for (const due of dueTimes) byDay.set(due.day, [...(byDay.get(due.day) ?? []), due]);
+export function calendarMonths(
+  dueTimes: readonly DueTimeSummary[],
+  results: RunResults = {},
+): CalendarMonth[] {
+  const byDay = new Map<string, ShownDue[]>();
+  for (const due of dueTimes)
+    byDay.set(due.day, [...(byDay.get(due.day) ?? []), { ...due, state: dueState(due, results) }]);
   return [...new Set(dueTimes.map(({ day }) => day.slice(0, 7)))].map((month) => {
     const [year, number] = month.split("-").map(Number) as [number, number];
     const days = Array.from({ length: daysIn(year, number) }, (_, index) => {
@@ -38,7 +58,7 @@ export function calendarMonths(dueTimes: readonly DueTimeSummary[]): CalendarMon
   });
 }
 
-function dayOf(date: string, dueTimes: readonly DueTimeSummary[]): CalendarDay {
+function dayOf(date: string, dueTimes: readonly ShownDue[]): CalendarDay {
   const groups = dueStates
     .map((state) => dueTimes.filter((each) => each.state === state))
     .filter(({ length }) => length > 0);

@@ -1,11 +1,6 @@
 /** Describes the runs of a schedule in the same words for the page and the command. */
 import type { CheckResult, RunSummary } from "@fanfold/scheduler";
-
-/** Returns the run's state, or `warned` for a success with skipped files or a broken check. */
-export function runResult({ state, skippedFiles, checks }: RunSummary): RunSummary["state"] | "warned" {
-  const hasWarned = skippedFiles > 0 || checks.some(({ brokenRules }) => brokenRules > 0);
-  return state === "succeeded" && hasWarned ? "warned" : state;
-}
+import { counted } from "./job-results.js";
 
 /** Returns one text for the run's origin, and for each check, skipped file, error and warning. They contain users' text. */
 export function runNotes({
@@ -42,8 +37,4 @@ function checkText({ name, rows, brokenRules, rules }: CheckResult, hasSucceeded
     failedRows > 0 ? `"${rule}" fails for ${counted(failedRows, "row")}` : [],
   );
   return [`check "${name}" of ${counted(rows, "row")}${verdict}`, ...failures].join("; ");
-}
-
-function counted(count: number, noun: string): string {
-  return `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;
 }

@@ -1,6 +1,6 @@
 /** `fanfold jobs`, `status`, `logs`, `cancel`, `pause`. */
 
-import { stepName } from "@fanfold/history";
+import { jobDoubts, jobResult, stepName } from "@fanfold/history";
 import { warningLine, warningsIn } from "@fanfold/job";
 import { CoordinatorClient, type JobLogEntry, JobRun, type JobSummary, type StageSummary } from "fanfold";
 import { ask, clusterOf, jobOf } from "../connection/ask-leader.js";
@@ -20,26 +20,37 @@ export interface JobCommandOptions extends ClusterOptions {
   readonly json: boolean;
 }
 
-export async function listJobs(options: JobCommandOptions): Promise<void> {
-  const jobs = await ask(options, async (client) => {
+export function allJobs(options: ClusterOptions): Promise<readonly JobSummary[]> {
+  return ask(options, async (client) => {
     const result = await client.request({ type: "listJobs" });
     return result.type === "jobs" ? result.jobs : [];
   });
+}
+
+export async function listJobs(options: JobCommandOptions & { readonly warned?: boolean }): Promise<void> {
+  const jobs = (await allJobs(options)).filter((job) => !options.warned || jobResult(job) === "warned");
   if (options.json) {
     printJson(jobs.map((job) => statusJson(job)));
     return;
   }
   if (jobs.length === 0) {
-    process.stderr.write("No jobs yet. Submit one: fanfold submit JOB INPUT --out DIR\n");
+    process.stderr.write(
+      options.warned
+        ? "No job has warned.\n"
+        : "No jobs yet. Submit one: fanfold submit JOB INPUT --out DIR\n",
+    );
     return;
   }
   const rows = jobs.map((job) => {
     const tasks = job.stages.reduce((sum, stage) => sum + stage.tasks, 0);
     const done = job.stages.reduce((sum, stage) => sum + stage.done, 0);
     const age = `${durationText(Date.now() - job.times.submittedMs)} ago`;
-    const state = job.keptUntilMs === undefined ? job.state : `${job.state}, can resume`;
+    const notes =
+      job.keptUntilMs !== undefined ? ["can resume"] : job.state === "succeeded" ? jobDoubts(job) : [];
+    const state = [job.state, ...notes].join(", ");
+    const name = job.schedule?.period === undefined ? job.name : `${job.name} for ${job.schedule.period}`;
     const who = `${job.owner ?? "-"}${job.stoppedBy === undefined ? "" : ` (stopped by ${job.stoppedBy})`}`;
-    return [job.id, job.name, state, `${done}/${tasks}`, durationText(ageMs(job)), age, who];
+    return [job.id, name, state, `${done}/${tasks}`, durationText(ageMs(job)), age, who];
   });
   process.stdout.write(
     `${terminalSafe(columns(["ID", "NAME", "STATE", "TASKS", "TIME", "SUBMITTED", "OWNER"], rows))}\n`,
@@ -147,8 +158,12 @@ function statusText(job: JobSummary): string {
   for (const { heldUp } of stages) if (heldUp !== undefined) lines.push(`  waiting: ${heldUp.text}`);
   if (job.storeUsage !== undefined) lines.push(`  ${storeUsageText(job.storeUsage)}`);
   if (job.owner !== undefined) lines.push(`  owner: ${job.owner}`);
-  if (job.schedule !== undefined)
-    lines.push(`  schedule: ${job.schedule.name}, due ${new Date(job.schedule.dueMs).toISOString()}`);
+  if (job.schedule !== undefined) {
+    const { name, period, dueMs } = job.schedule;
+    lines.push(
+      `  schedule: ${name}, ${period ? `period ${period}` : `due ${new Date(dueMs).toISOString()}`}`,
+    );
+  }
   if (job.rollbacks !== undefined)
     lines.push(`  rollbacks: ${job.rollbacks} (lost outputs were recomputed with other rows)`);
   if (job.stoppedBy !== undefined) lines.push(`  stopped by: ${job.stoppedBy}`);

@@ -1,7 +1,7 @@
 /** `fanfold schedules` and its subcommands. */
 
 import { periodName } from "@fanfold/coordinator";
-import { calendarMonths, type DueState, runNotes, runResult } from "@fanfold/history";
+import { calendarMonths, type DueState, type RunResults, runNotes, runResults } from "@fanfold/history";
 import type { ScheduleAction } from "@fanfold/protocol";
 import {
   changeSchedule,
@@ -18,7 +18,7 @@ import { counted, countText, durationText } from "../display/figures.js";
 import { printJson } from "../display/json-answer.js";
 import { printWarning } from "../display/print-warning.js";
 import { terminalSafe } from "../display/terminal-safe.js";
-import type { JobCommandOptions } from "./jobs.js";
+import { allJobs, type JobCommandOptions } from "./jobs.js";
 
 const barWidth = 12;
 const namedMax = 10;
@@ -34,24 +34,29 @@ export async function showSchedules(name: string | undefined, options: JobComman
     );
     return;
   }
+  const jobs = new Map((await allJobs(options)).map((job) => [job.id, job]));
+  const results: RunResults = Object.assign(
+    {},
+    ...schedules.map((each) => runResults(each, (id) => jobs.get(id))),
+  );
   const parts = [
-    schedulesText(schedules),
+    schedulesText(schedules, results),
     one?.followers && `Followed by: ${one.followers.join(", ")}`,
     one && policyText(one),
     one?.backfill && backfillText(one),
-    one?.dueTimes && calendarText(one.dueTimes),
+    one?.dueTimes && calendarText(one.dueTimes, results),
     one?.dueTimes && missingText(one.name, one.dueTimes),
-    one?.runs && runsText(one.runs),
+    one?.runs && runsText(one.runs, results),
   ];
   process.stdout.write(`${terminalSafe(parts.filter(Boolean).join("\n\n"))}\n`);
 }
 
-function schedulesText(schedules: readonly ScheduleSummary[]): string {
+function schedulesText(schedules: readonly ScheduleSummary[], results: RunResults): string {
   const rows = schedules.map((schedule) => {
     const { name, cron, timeZone, lastRun, lastSuccessMs, owner, after, secrets = ["-"] } = schedule;
     const success =
       lastSuccessMs === null ? "-" : `${durationText(Math.max(0, Date.now() - lastSuccessMs))} ago`;
-    const last = lastRun === null ? "-" : `${lastRun.jobId} ${lastRun.state}`;
+    const last = lastRun === null ? "-" : `${lastRun.jobId} ${results[lastRun.jobId] ?? lastRun.state}`;
     const times = after === undefined ? cron : `after ${after}${schedule.isOrphaned ? " (deleted)" : ""}`;
     const names = secrets?.join(",") ?? "(missing)";
     return [
@@ -93,14 +98,16 @@ function backfillText({ name, backfill, timeZone, state, period, leftOut }: Sche
 
 const marks: Readonly<Record<DueState, string>> = {
   succeeded: "+",
+  warned: "!",
   failed: "x",
+  cancelled: "c",
   missed: "-",
   waiting: "o",
   running: ">",
 };
 
 /** Returns a line for each month, with a column for each day. */
-function calendarText(dueTimes: NonNullable<ScheduleSummary["dueTimes"]>): string {
+function calendarText(dueTimes: NonNullable<ScheduleSummary["dueTimes"]>, results: RunResults): string {
   if (dueTimes.length === 0) return "";
   const line = (title: string, cells: readonly string[]): string =>
     (title.padEnd(7) + cells.map((cell) => cell.padStart(3)).join("")).trimEnd();
@@ -109,7 +116,7 @@ function calendarText(dueTimes: NonNullable<ScheduleSummary["dueTimes"]>): strin
       "DUE",
       Array.from({ length: 31 }, (_, index) => String(index + 1)),
     ),
-    ...calendarMonths(dueTimes).map(({ month, days }) =>
+    ...calendarMonths(dueTimes, results).map(({ month, days }) =>
       line(
         month,
         days.map(({ state }) => (state === undefined ? "" : marks[state])),
@@ -133,13 +140,13 @@ function missingText(name: string, dueTimes: NonNullable<ScheduleSummary["dueTim
   return [...(open.length > 0 ? [missing] : []), ...tries.slice(0, namedMax)].join("\n");
 }
 
-function runsText(runs: readonly RunSummary[]): string {
+function runsText(runs: readonly RunSummary[], results: RunResults): string {
   if (runs.length === 0) return "No runs yet.";
   const longestMs = Math.max(1, ...runs.map(({ durationMs }) => durationMs ?? 0));
   const rows = runs.map((run) => [
     run.jobId,
     run.period ?? new Date(run.dueMs).toISOString().replace(/\.\d+/, ""),
-    runResult(run),
+    results[run.jobId] ?? run.state,
     ...[run.newFiles, run.rows, run.files].map((count) => (count === null ? "-" : countText(count))),
     run.durationMs === null ? "-" : durationText(run.durationMs),
     "#".repeat(Math.ceil(((run.durationMs ?? 0) / longestMs) * barWidth)),

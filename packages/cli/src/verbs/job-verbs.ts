@@ -48,6 +48,8 @@ const backfillOptions = [
   option("--to <date>", "last day or period of the backfill, which is included"),
   flag("--yes", "backfill even if that adds rows again, or replaces a whole output with an old day"),
 ];
+const replaceNewer = (): Option =>
+  flag("--yes", "run it even if that replaces the result of a later job or day");
 const catchUp = (): Option => option("--catch-up", "make up every missed due time, not only the latest");
 const retryFor = (): Option =>
   option("--retry-for <time>", "try a failed run again for this long, e.g. 6h", (text) =>
@@ -154,8 +156,15 @@ export const jobVerbs: readonly Verb[] = [
     name: "jobs",
     summary: "list jobs",
     group,
-    options: [...clusterOptions, json],
-    examples: ["fanfold jobs --json"],
+    options: [
+      ...clusterOptions,
+      json,
+      flag(
+        "--warned",
+        "only jobs that succeeded with skipped records or files, a broken check or a doubtful result",
+      ),
+    ],
+    examples: ["fanfold jobs --json", "fanfold jobs --warned"],
     load: async () => (await import("../commands/jobs.js")).listJobs,
   },
   {
@@ -234,6 +243,7 @@ export const jobVerbs: readonly Verb[] = [
         "first step to run again (default: the one that failed, and those whose code has changed)",
       ),
       flag("--quiet", "print nothing but errors"),
+      replaceNewer(),
       ...resumeFlags,
       external,
       // They are not read from the settings, because a job keeps its own files and secrets.
@@ -248,7 +258,7 @@ export const jobVerbs: readonly Verb[] = [
     summary: "run a failed or cancelled job again, as a new job",
     group,
     args: [id],
-    options: [...clusterOptions, json],
+    options: [...clusterOptions, json, replaceNewer()],
     examples: ["fanfold retry j1abc"],
     load: async () => (await import("../commands/retry.js")).retry,
   },

@@ -1,6 +1,6 @@
 /** Loads the data of views by path, from the cluster or from a saved report. */
 import { type Signal, signal } from "@preact/signals";
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useMemo } from "preact/hooks";
 import { getJson, RequestError, token } from "./session.js";
 
 /** A saved report: the API's responses by path, and the time at which it was saved. */
@@ -36,35 +36,54 @@ const refetchMs = 1_000;
 
 /**
  * Returns the data at a path, and fetches it again when `version` changes, at most once per second. The old
- * data stays until the new arrives.
+ * data stays until the new arrives, or until the cluster says that it is gone.
  */
 export function useData<T>(path: string, version: unknown = 0): Answer<T> {
-  const box = useRef<Signal<Answer<T> & { path: string }> | undefined>(undefined);
-  box.current ??= signal({ data: undefined, error: undefined, path });
-  const answer = box.current;
-  const askedMs = useRef(0);
-  // Fetch again only when one of the listed dependencies changes.
-  useEffect(() => {
-    let isGone = false;
-    const isSame = answer.peek().path === path;
-    if (!isSame) answer.value = { data: undefined, error: undefined, path };
-    const waitMs = isSame ? Math.max(0, askedMs.current + refetchMs - performance.now()) : 0;
-    const timer = setTimeout(() => {
-      askedMs.current = performance.now();
-      fetchData<T>(path).then(
-        (data) => {
-          if (!isGone) answer.value = { data, error: undefined, path };
-        },
-        (error: unknown) => {
-          const message = error instanceof Error ? error.message : String(error);
-          if (!isGone) answer.value = { ...answer.peek(), error: message, path };
-        },
-      );
-    }, waitMs);
-    return () => {
-      isGone = true;
-      clearTimeout(timer);
-    };
-  }, [path, String(version), token.value]);
-  return answer.value.path === path ? answer.value : { data: undefined, error: undefined };
+  const source = useMemo(() => new DataSource<T>(path), [path, token.value]);
+  useEffect(() => () => source.close(), [source]);
+  useEffect(() => source.refresh(), [source, String(version)]);
+  return source.answer.value;
+}
+
+/** Has one request under way at a time. A refresh waits for it, so that a slow answer is still shown. */
+class DataSource<T> {
+  readonly answer: Signal<Answer<T>> = signal({ data: undefined, error: undefined });
+  readonly #path: string;
+  #isWanted = false;
+  #isBusy = false;
+  #isClosed = false;
+
+  constructor(path: string) {
+    this.#path = path;
+  }
+
+  refresh(): void {
+    this.#isWanted = true;
+    if (!this.#isBusy) void this.#run();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  async #run(): Promise<void> {
+    this.#isBusy = true;
+    while (this.#isWanted && !this.#isClosed) {
+      this.#isWanted = false;
+      await Promise.all([this.#fetch(), new Promise((resolve) => setTimeout(resolve, refetchMs))]);
+    }
+    this.#isBusy = false;
+  }
+
+  async #fetch(): Promise<void> {
+    try {
+      this.answer.value = { data: await fetchData<T>(this.#path), error: undefined };
+    } catch (error) {
+      const status = error instanceof RequestError ? error.status : 0;
+      const message = error instanceof Error ? error.message : String(error);
+      this.answer.value = { data: status === 404 ? undefined : this.answer.peek().data, error: message };
+      // A view whose version does not change must also recover from a change of leader.
+      if (status === 0 || status > 500) this.#isWanted = true;
+    }
+  }
 }

@@ -2,6 +2,7 @@
  * Sends requests to the cluster. The token is stored for this tab only, and is sent only in the Authorization
  * header. If the coordinator that served the page is gone, the other coordinators are tried.
  */
+import type { ErrorReport } from "@fanfold/job";
 import { type ReadonlySignal, signal } from "@preact/signals";
 
 const storageKey = "fanfold-token";
@@ -10,11 +11,14 @@ const answerTimeoutMs = 10_000;
 export class RequestError extends Error {
   readonly status: number;
   readonly code: string;
+  /** Whether the request would be carried out with `yes=true`. */
+  readonly isConfirmable: boolean;
 
-  constructor(status: number, code: string, message: string) {
+  constructor(status: number, code: string, message: string, isConfirmable = false) {
     super(message);
     this.status = status;
     this.code = code;
+    this.isConfirmable = isConfirmable;
   }
 }
 
@@ -116,8 +120,13 @@ function withToken(init: RequestInit): RequestInit {
 
 async function checked(response: Response): Promise<Response> {
   if (response.ok) return response;
-  const body = (await response.json().catch(() => ({}))) as { error?: { code?: string; message?: string } };
+  const body = (await response.json().catch(() => ({}))) as { error?: Partial<ErrorReport> };
   const message = body.error?.message ?? `HTTP ${response.status}`;
   if (response.status === 401) signOut(message);
-  throw new RequestError(response.status, body.error?.code ?? "INTERNAL", message);
+  throw new RequestError(
+    response.status,
+    body.error?.code ?? "INTERNAL",
+    message,
+    body.error?.details?.["isConfirmable"] === true,
+  );
 }

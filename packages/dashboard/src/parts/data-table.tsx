@@ -12,6 +12,8 @@ export interface Column<Row> {
   /** Returns a row's sort key. Without it, the column is not sortable. */
   readonly sort?: (row: Row) => number | string;
   readonly isNumber?: boolean;
+  /** Shows the column's name beside its value on a narrow screen, as for numbers. */
+  readonly isLabelled?: boolean;
 }
 
 /** Returns a sortable column that shows one number per row. */
@@ -64,8 +66,12 @@ export function DataTable<Row>(props: DataTableProps<Row>): JSX.Element {
         <tbody>
           {shown.map((row) => (
             <tr key={keyOf(row)}>
-              {columns.map(({ name, show, isNumber }) => (
-                <td key={name} class={isNumber ? "number" : undefined} data-name={name}>
+              {columns.map(({ name, show, isNumber, isLabelled }) => (
+                <td
+                  key={name}
+                  class={isNumber ? "number" : isLabelled ? "labelled" : undefined}
+                  data-name={name}
+                >
                   {show(row)}
                 </td>
               ))}

@@ -1,7 +1,7 @@
 /** Short texts and totals from a job's summary. Pure. */
-import type { LostTasks } from "@fanfold/history";
+import { counted, type LostTasks } from "@fanfold/history";
 import type { JobSummary } from "@fanfold/scheduler";
-import { countText } from "../figures.js";
+import { countText, timeText } from "../figures.js";
 
 export interface TaskTotals {
   readonly done: number;
@@ -31,9 +31,11 @@ export function isOver(job: JobSummary): boolean {
   return job.times.finishedMs !== null;
 }
 
-/** Formats a count with its noun, such as `1 host` or `3 hosts`. */
-export function counted(count: number, noun: string): string {
-  return `${countText(count)} ${noun}${count === 1 ? "" : "s"}`;
+export { counted };
+
+/** Says what a run of a schedule is for. The `dueMs` of a period is only its name, and no time of day. */
+export function dueText({ period, dueMs }: NonNullable<JobSummary["schedule"]>): string {
+  return period === undefined ? `due ${timeText(dueMs)}` : `period ${period}`;
 }
 
 /** Returns the first stack frame in the user's code, such as `word-count.ts:12:5`. */

@@ -1,12 +1,12 @@
 /** Jobs as a table. */
-import { bytesText, inputTotals } from "@fanfold/history";
+import { bytesText, inputTotals, jobDoubts, jobResult } from "@fanfold/history";
 import type { JobSummary } from "@fanfold/scheduler";
 import type { JSX } from "preact";
 import { countText, durationText, timeText } from "../figures.js";
 import { hrefOf } from "../place.js";
 import { Badge } from "./badge.js";
 import { type Column, DataTable } from "./data-table.js";
-import { elapsedMs, taskTotals } from "./job-figures.js";
+import { dueText, elapsedMs, taskTotals } from "./job-figures.js";
 import { Progress } from "./progress.js";
 
 function readBytes(job: JobSummary): number {
@@ -16,14 +16,31 @@ function readBytes(job: JobSummary): number {
 const columns: readonly Column<JobSummary>[] = [
   {
     name: "Job",
-    show: ({ id, name }) => (
-      <a class="job-name" href={hrefOf(["jobs", id])}>
-        {name} <code>{id}</code>
-      </a>
+    show: ({ id, name, schedule }) => (
+      <>
+        <a class="job-name" href={hrefOf(["jobs", id])}>
+          {name} <code>{id}</code>
+        </a>
+        {schedule && <div class="note">{`${schedule.name}, ${dueText(schedule)}`}</div>}
+      </>
     ),
     sort: ({ name }) => name,
   },
-  { name: "State", show: ({ state }) => <Badge state={state} />, sort: ({ state }) => state },
+  {
+    name: "State",
+    show: (job) => (
+      <>
+        <Badge state={jobResult(job)} />
+        {job.state === "succeeded" &&
+          jobDoubts(job).map((text) => (
+            <div key={text} class="note">
+              {text}
+            </div>
+          ))}
+      </>
+    ),
+    sort: jobResult,
+  },
   {
     name: "Tasks",
     show: (job) => {

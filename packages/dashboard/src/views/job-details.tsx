@@ -10,7 +10,7 @@ import { Empty, Section, Waiting } from "../parts/section.js";
 const inputsShown = 8;
 
 export function Submission({ view }: { readonly view: JobView }): JSX.Element {
-  const { spec, job, splits, partitions } = view;
+  const { spec, job, splits, partitions, dueMs } = view;
   const { memoryBytes, force, mode } = spec.options;
   const more = spec.inputsTotal - Math.min(inputsShown, spec.inputs.length);
   const parts = [
@@ -19,6 +19,8 @@ export function Submission({ view }: { readonly view: JobView }): JSX.Element {
   ];
   const facts: readonly (readonly [string, JSX.Element | string | undefined])[] = [
     ["Owner", job.owner],
+    ["Period", job.schedule?.period],
+    ["Due", dueMs === undefined ? undefined : timeText(dueMs)],
     ["Submitted", timeText(job.times.submittedMs)],
     ["Ended", job.times.finishedMs === null ? undefined : timeText(job.times.finishedMs)],
     [job.state === "cancelled" ? "Cancelled by" : "Paused by", job.stoppedBy],
@@ -29,6 +31,7 @@ export function Submission({ view }: { readonly view: JobView }): JSX.Element {
           <code key={i}>{input}</code>
         ))}
         {more > 0 && `and ${countText(more)} more`}
+        {spec.inputsTotal === 0 && job.schedule !== undefined && "chosen for each run"}
       </>,
     ],
     ["Format", spec.reader],

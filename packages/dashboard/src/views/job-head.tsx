@@ -1,15 +1,16 @@
 /** The header of every tab of a job: its name, state and controls. */
+import { jobDoubts, jobResult } from "@fanfold/history";
 import type { JobView, MeView } from "@fanfold/protocol";
 import type { JobSummary } from "@fanfold/scheduler";
 import type { ComponentChildren, JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import { durationText, timeText } from "../figures.js";
+import { durationText } from "../figures.js";
 import { report, useData } from "../live/data.js";
 import { jobs } from "../live/news.js";
 import { post } from "../live/session.js";
 import { ActionButton } from "../parts/action-button.js";
 import { Badge } from "../parts/badge.js";
-import { elapsedMs, isOver } from "../parts/job-figures.js";
+import { dueText, elapsedMs, isOver } from "../parts/job-figures.js";
 import { JobTabs } from "../parts/job-links.js";
 import { type FoldedPlan, foldPlan } from "../parts/plan-steps.js";
 import { Waiting } from "../parts/section.js";
@@ -53,7 +54,7 @@ function JobHead({ job }: { readonly job: JobSummary }): JSX.Element {
   return (
     <div class="job-head">
       <h1>
-        {job.name} <Badge state={job.state} />
+        {job.name} <Badge state={jobResult(job)} />
       </h1>
       <p class="note">
         <code>{job.id}</code>
@@ -62,8 +63,8 @@ function JobHead({ job }: { readonly job: JobSummary }): JSX.Element {
         {job.schedule !== undefined && (
           <>
             {" "}
-            · schedule <a href={hrefOf(["schedules", job.schedule.name])}>{job.schedule.name}</a>, due{" "}
-            {timeText(job.schedule.dueMs)}
+            · schedule <a href={hrefOf(["schedules", job.schedule.name])}>{job.schedule.name}</a>,{" "}
+            {dueText(job.schedule)}
           </>
         )}
         {job.out !== null && (
@@ -73,6 +74,7 @@ function JobHead({ job }: { readonly job: JobSummary }): JSX.Element {
           </>
         )}
       </p>
+      {jobResult(job) === "warned" && <p class="note">Succeeded, but: {jobDoubts(job).join(", ")}.</p>}
       {report === undefined && job.state !== "succeeded" && <Controls job={job} />}
     </div>
   );
@@ -89,14 +91,17 @@ function Controls({ job }: { readonly job: JobSummary }): JSX.Element | null {
 
 function Retry({ job }: { readonly job: JobSummary }): JSX.Element {
   const keptUntilMs = job.error?.details?.["hasWrittenRows"] ? undefined : job.keptUntilMs;
-  const retry = async (): Promise<void> => {
-    const { jobId } = await post<{ jobId: string }>(`/v1/jobs/${job.id}/retry`);
+  const retry = async (yes: boolean): Promise<void> => {
+    const { jobId } = await post<{ jobId: string }>(`/v1/jobs/${job.id}/retry${yes ? "?yes=true" : ""}`);
     location.hash = hrefOf(["jobs", jobId]);
   };
   return (
     <>
       {keptUntilMs !== undefined && (
-        <ActionButton name="Resume" act={() => post(`/v1/jobs/${job.id}/resume`)} />
+        <ActionButton
+          name="Resume"
+          act={(yes) => post(`/v1/jobs/${job.id}/resume${yes ? "?yes=true" : ""}`)}
+        />
       )}
       <ActionButton name="Retry" act={retry} />
       <span class="note">

@@ -207,8 +207,9 @@ function Figures({ job, failures }: FailureProps): JSX.Element {
   const { done, tasks, running, failed, lost } = taskTotals(job);
   const input = inputTotals(job.stages);
   const perSecond = inputRate(job.stages);
-  const records = job.outputs.reduce((sum, file) => sum + file.records, 0);
-  const bytes = job.outputs.reduce((sum, file) => sum + file.bytes, 0);
+  const written = job.outputs.filter(({ name }) => !name.startsWith("_skipped/"));
+  const records = written.reduce((sum, file) => sum + file.records, 0);
+  const bytes = written.reduce((sum, file) => sum + file.bytes, 0);
   const took = elapsedMs(job, Date.now());
   const usage = job.storeUsage;
   const behind = rowsBehind(job.load, job.state === "succeeded");
@@ -229,7 +230,11 @@ function Figures({ job, failures }: FailureProps): JSX.Element {
             : `${countText(input.records)} records`
         }
       />
-      <Tile name="Written" value={bytesText(bytes)} note={`${countText(records)} records`} />
+      <Tile
+        name="Written"
+        value={bytesText(bytes)}
+        note={`${counted(records, "record")}${job.skippedRecords > 0 ? `, ${countText(job.skippedRecords)} skipped` : ""}`}
+      />
       <Tile
         name="Duration"
         value={durationText(took)}
@@ -243,7 +248,7 @@ function Figures({ job, failures }: FailureProps): JSX.Element {
         name="Failed attempts"
         // A resume resets the counts of the stages, but not the events.
         value={countText(Math.max(failed, failures.length))}
-        note={`${countText(lost)} lost with a worker${job.skippedRecords > 0 ? `, ${countText(job.skippedRecords)} records skipped` : ""}`}
+        note={`${countText(lost)} lost with a worker`}
       />
       {behind !== undefined && <Tile name="Rows behind" value={countText(behind)} note="not yet loaded" />}
       {usage && (

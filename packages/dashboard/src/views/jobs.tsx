@@ -11,7 +11,16 @@ import { JsonTwin } from "../parts/json-twin.js";
 import { Waiting } from "../parts/section.js";
 import { place, replaceQuery } from "../place.js";
 
-const states = ["pending", "running", "paused", "committing", "succeeded", "failed", "cancelled"] as const;
+const states = [
+  "pending",
+  "running",
+  "paused",
+  "committing",
+  "succeeded",
+  "warned",
+  "failed",
+  "cancelled",
+] as const;
 
 const noJobsText = "No jobs yet. Submit one: fanfold submit JOB INPUT --out DIR";
 
@@ -57,7 +66,10 @@ export function Jobs(): JSX.Element {
             <option value="">all states</option>
             {states.map((each) => (
               <option key={each} value={each}>
-                {each} {data === undefined ? "" : `(${countText(data.byState[each] ?? 0)})`}
+                {each}{" "}
+                {data === undefined
+                  ? ""
+                  : `(${countText(each === "warned" ? data.warned : (data.byState[each] ?? 0))})`}
               </option>
             ))}
           </select>

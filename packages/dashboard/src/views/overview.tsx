@@ -22,7 +22,11 @@ export function Overview(): JSX.Element {
   const over = all.filter(isOver);
   // The event stream has only the latest jobs, but the counts must cover all.
   const shape = all.map(({ id, state }) => id + state).join();
-  const { byState = {}, total = all.length } = useData<JobsView>("/v1/jobs?limit=1", shape).data ?? {};
+  const {
+    byState = {},
+    warned = 0,
+    total = all.length,
+  } = useData<JobsView>("/v1/jobs?limit=1", shape).data ?? {};
   const ended = endStates.reduce((sum, state) => sum + (byState[state] ?? 0), 0);
   const { failed = 0 } = byState;
   const slots = workers.value.reduce((sum, worker) => sum + worker.slots, 0);
@@ -34,7 +38,20 @@ export function Overview(): JSX.Element {
       <Tiles>
         <Tile name="Running jobs" value={countText(total - ended)} note={`${countText(ended)} ended`} />
         <Tile name="Slots busy" value={`${busy} / ${slots}`} note={counted(workers.value.length, "worker")} />
-        <Tile name="Failed jobs" value={countText(failed)} note={`of ${countText(ended)} ended`} />
+        <Tile
+          name="Failed jobs"
+          value={countText(failed)}
+          note={
+            <>
+              {`of ${countText(ended)} ended`}
+              {warned > 0 && (
+                <>
+                  , and <a class="badge warn" href="#/jobs?state=warned">{`${countText(warned)} warned`}</a>
+                </>
+              )}
+            </>
+          }
+        />
         <Tile name="Leader" value={now?.leader ?? "none"} note={now && quorumText(now)} />
       </Tiles>
       <Section title="Running">

@@ -1,5 +1,12 @@
 /** The due times of one schedule, by day. */
-import { type CalendarDay, type CalendarMonth, calendarMonths, type DueState } from "@fanfold/history";
+import {
+  type CalendarDay,
+  type CalendarMonth,
+  calendarMonths,
+  type DueState,
+  dueState,
+  type RunResults,
+} from "@fanfold/history";
 import type { DueTimeSummary } from "@fanfold/scheduler";
 import type { JSX } from "preact";
 import { timeText } from "../figures.js";
@@ -11,7 +18,9 @@ import { hrefOf } from "../place.js";
 /** A mark tells the states apart without their colours. */
 const marks: Readonly<Record<DueState, string>> = {
   succeeded: "✓",
+  warned: "!",
   failed: "✕",
+  cancelled: "○",
   missed: "–",
   waiting: "…",
   running: "›",
@@ -20,13 +29,15 @@ const weekdays = ["Mo", "Tu", "We", "Th", "Fr", "Sa", "Su"];
 
 export function ScheduleCalendar({
   dueTimes,
+  results,
 }: {
   readonly dueTimes: readonly DueTimeSummary[];
+  readonly results: RunResults;
 }): JSX.Element {
   return (
     <Section title="Due times">
       <div class="calendar">
-        {calendarMonths(dueTimes).map((month) => (
+        {calendarMonths(dueTimes, results).map((month) => (
           <Month key={month.month} {...month} />
         ))}
       </div>
@@ -47,25 +58,26 @@ export function ScheduleCalendar({
 interface MissingProps {
   readonly name: string;
   readonly dueTimes: readonly DueTimeSummary[];
+  readonly results: RunResults;
   /** Absent if the user may not start runs. */
   readonly onRun: (() => void) | undefined;
 }
 
 /** Lists the days and periods whose rows are missing, each with the time of its next try or a button that runs it. */
-export function MissingRuns({ name, dueTimes, onRun }: MissingProps): JSX.Element | null {
+export function MissingRuns({ name, dueTimes, results, onRun }: MissingProps): JSX.Element | null {
   const lacking = dueTimes.filter(({ isOpen, retryMs }) => isOpen ?? retryMs);
   const byName = new Map(lacking.map((due) => [due.period ?? due.day, due]));
   if (byName.size === 0) return null;
   return (
     <Section title="Missing">
       <ul>
-        {[...byName].map(([day, { state, retryMs }]) => (
+        {[...byName].map(([day, due]) => (
           <li key={day} class="toolbar">
-            {`${day}: ${retryMs === undefined ? state : `next try at ${timeText(retryMs)}`}`}
+            {`${day}: ${due.retryMs === undefined ? dueState(due, results) : `next try at ${timeText(due.retryMs)}`}`}
             {onRun && (
               <ActionButton
                 name={`Run ${day}`}
-                act={() => post(`/v1/schedules/${name}/run?from=${day}&to=${day}`).then(onRun)}
+                act={(yes) => post(`/v1/schedules/${name}/run?from=${day}&to=${day}&yes=${yes}`).then(onRun)}
               />
             )}
           </li>

@@ -1,5 +1,5 @@
 /** The runs of one schedule, as a chart and a table. */
-import { runNotes, runResult } from "@fanfold/history";
+import { type JobResult, type RunResults, runNotes } from "@fanfold/history";
 import type { RunSummary } from "@fanfold/scheduler";
 import type { JSX } from "preact";
 import { countText, durationText, timeText } from "../figures.js";
@@ -8,12 +8,17 @@ import { type Column, DataTable, figureColumn } from "../parts/data-table.js";
 import { Section } from "../parts/section.js";
 import { hrefOf } from "../place.js";
 
+interface Run extends RunSummary {
+  readonly result: JobResult;
+}
+
 interface RunsProps {
   /** Newest first. */
   readonly runs: readonly RunSummary[];
+  readonly results: RunResults;
 }
 
-const columns: readonly Column<RunSummary>[] = [
+const columns: readonly Column<Run>[] = [
   {
     name: "Due",
     show: ({ jobId, dueMs, period }) => (
@@ -23,7 +28,7 @@ const columns: readonly Column<RunSummary>[] = [
     ),
     sort: ({ dueMs }) => dueMs,
   },
-  { name: "Result", show: (run) => <Badge state={runResult(run)} />, sort: runResult },
+  { name: "Result", show: (run) => <Badge state={run.result} />, sort: (run) => run.result },
   figureColumn("Duration", ({ durationMs }) => durationMs ?? -1, orDash(durationText)),
   figureColumn("New files", ({ newFiles }) => newFiles ?? -1, orDash(countText)),
   figureColumn("Rows out", ({ rows }) => rows),
@@ -38,7 +43,8 @@ function orDash(text: (value: number) => string): (value: number) => string {
   return (value) => (value < 0 ? "–" : text(value));
 }
 
-export function ScheduleRuns({ runs }: RunsProps): JSX.Element {
+export function ScheduleRuns({ runs: given, results }: RunsProps): JSX.Element {
+  const runs = given.map((run): Run => ({ ...run, result: results[run.jobId] ?? run.state }));
   const ended = runs.filter(({ durationMs }) => durationMs !== null);
   return (
     <Section title="Runs">
@@ -59,7 +65,7 @@ const barPercentMin = 4;
 /** Keeps the bars of a few runs narrow. */
 const slotsMin = 30;
 
-function RunChart({ runs }: RunsProps): JSX.Element {
+function RunChart({ runs }: { readonly runs: readonly Run[] }): JSX.Element {
   const longestMs = Math.max(1, ...runs.map(({ durationMs }) => durationMs!));
   const caption = `Durations since ${runs.at(-1)!.period ?? timeText(runs.at(-1)!.dueMs)}, up to ${durationText(longestMs)}`;
   return (
@@ -76,13 +82,13 @@ function RunChart({ runs }: RunsProps): JSX.Element {
           return (
             <rect
               key={run.jobId}
-              data-result={runResult(run)}
+              data-result={run.result}
               x={at}
               y={100 - height}
               width="0.85"
               height={height}
             >
-              <title>{`${run.period ?? timeText(run.dueMs)}: ${runResult(run)}, ${durationText(run.durationMs!)}`}</title>
+              <title>{`${run.period ?? timeText(run.dueMs)}: ${run.result}, ${durationText(run.durationMs!)}`}</title>
             </rect>
           );
         })}

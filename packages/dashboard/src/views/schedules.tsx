@@ -1,6 +1,5 @@
 /** The schedules of the cluster, or one of them with its runs. */
-import type { MeView, SchedulesView } from "@fanfold/protocol";
-import type { ScheduleSummary } from "@fanfold/scheduler";
+import type { MeView, SchedulesView, ScheduleView } from "@fanfold/protocol";
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
@@ -17,11 +16,12 @@ import { ScheduleRuns } from "./schedule-runs.js";
 
 const refreshMs = 2_000;
 
-function timeColumn(name: string, of: (schedule: ScheduleSummary) => number | null): Column<ScheduleSummary> {
+function timeColumn(name: string, of: (schedule: ScheduleView) => number | null): Column<ScheduleView> {
   return {
     name,
     show: (schedule) => (of(schedule) === null ? "–" : <time class="nowrap">{timeText(of(schedule)!)}</time>),
     sort: (schedule) => of(schedule) ?? 0,
+    isLabelled: true,
   };
 }
 
@@ -29,7 +29,7 @@ function linkTo(name: string): JSX.Element {
   return <a href={hrefOf(["schedules", name])}>{name}</a>;
 }
 
-const columns: readonly Column<ScheduleSummary>[] = [
+const columns: readonly Column<ScheduleView>[] = [
   {
     name: "Schedule",
     show: ({ name, job, owner, secrets }) => (
@@ -67,24 +67,26 @@ const columns: readonly Column<ScheduleSummary>[] = [
   timeColumn("Next run", ({ nextMs }) => nextMs),
   {
     name: "Last run",
-    show: ({ lastRun }) =>
+    show: ({ lastRun, results }) =>
       lastRun === null ? (
         "–"
       ) : (
         <a href={hrefOf(["jobs", lastRun.jobId])} title={lastRun.jobId}>
-          <Badge state={lastRun.state} />
+          <Badge state={results[lastRun.jobId] ?? lastRun.state} />
         </a>
       ),
     sort: ({ lastRun }) => lastRun?.state ?? "",
+    isLabelled: true,
   },
   timeColumn("Last success", ({ lastSuccessMs }) => lastSuccessMs),
 ];
 
-function actionsColumn(onChanged: () => void): Column<ScheduleSummary> {
+function actionsColumn(onChanged: (action: string) => void): Column<ScheduleView> {
   return {
     name: "Actions",
     show: ({ name, state, backfill }) => {
-      const act = (action: string) => () => post(`/v1/schedules/${name}/${action}`).then(onChanged);
+      const act = (action: string) => () =>
+        post(`/v1/schedules/${name}/${action}`).then(() => onChanged(action));
       return (
         <div class="toolbar">
           <ActionButton name="Run now" act={act("run")} />
@@ -110,9 +112,13 @@ export function Schedules({ name }: { readonly name: string | undefined }): JSX.
     return () => clearInterval(timer);
   }, []);
   const path = name === undefined ? "/v1/schedules" : `/v1/schedules/${encodeURIComponent(name)}`;
-  const { data, error } = useData<SchedulesView | ScheduleSummary>(path, version.value);
+  const { data, error } = useData<SchedulesView | ScheduleView>(path, version.value);
   const schedules = data === undefined ? [] : "schedules" in data ? data.schedules : [data];
   const one = name === undefined ? undefined : schedules[0];
+  const onChanged = (action: string): void => {
+    if (action === "delete" && name !== undefined) location.hash = hrefOf(["schedules"]);
+    else refresh();
+  };
   const { data: me } = useData<MeView>("/v1/me");
   return (
     <>
@@ -124,7 +130,7 @@ export function Schedules({ name }: { readonly name: string | undefined }): JSX.
       )}
       <DataTable
         caption="Schedules"
-        columns={me?.mayControl === true ? [...columns, actionsColumn(refresh)] : columns}
+        columns={me?.mayControl === true ? [...columns, actionsColumn(onChanged)] : columns}
         rows={schedules}
         keyOf={({ name }) => name}
         empty={
@@ -138,11 +144,18 @@ export function Schedules({ name }: { readonly name: string | undefined }): JSX.
       {one?.followers && (
         <p>Followed by: {one.followers.map((each, at) => [at > 0 && ", ", linkTo(each)])}</p>
       )}
-      {one?.dueTimes !== undefined && one.dueTimes.length > 0 && <ScheduleCalendar dueTimes={one.dueTimes} />}
-      {one?.dueTimes && (
-        <MissingRuns name={one.name} dueTimes={one.dueTimes} onRun={me?.mayControl ? refresh : undefined} />
+      {one?.dueTimes !== undefined && one.dueTimes.length > 0 && (
+        <ScheduleCalendar dueTimes={one.dueTimes} results={one.results} />
       )}
-      {one?.runs && <ScheduleRuns runs={one.runs} />}
+      {one?.dueTimes && (
+        <MissingRuns
+          name={one.name}
+          dueTimes={one.dueTimes}
+          results={one.results}
+          onRun={me?.mayControl ? refresh : undefined}
+        />
+      )}
+      {one?.runs && <ScheduleRuns runs={one.runs} results={one.results} />}
       <p class="note">
         Runs never overlap: a run that is due waits until the previous one has ended. A schedule is revoked
         when its owner's access is. Only its owner or an admin can change it. The times of runs are in your

@@ -1,10 +1,14 @@
 /** Builds the JSON of each data route. */
+
+import { dueTimeOf } from "@fanfold/coordinator";
 import {
   attemptsView,
   type ClusterHistory,
   isEventId,
   type JobHistory,
+  jobResult,
   quorumText,
+  runResults,
   type StageView,
   stageView,
 } from "@fanfold/history";
@@ -18,6 +22,7 @@ import type {
   JobView,
   LogsView,
   ReplicaView,
+  ScheduleView,
   WorkersView,
 } from "@fanfold/protocol";
 import { failedAttemptsMax, type JobRecord, type JobSummary, type ScheduleSummary } from "@fanfold/scheduler";
@@ -73,10 +78,10 @@ export async function viewOf(found: FoundRoute, query: Query, sources: ViewSourc
       return { workers: sources.workers(), gone: sources.history.goneWorkers() };
     case "schedules":
       query.refuseOthers();
-      return { schedules: await sources.schedules() };
+      return { schedules: await scheduleViews(sources) };
     case "schedule":
       query.refuseOthers();
-      return (await sources.schedules(params["schedule"]))[0]!;
+      return (await scheduleViews(sources, params["schedule"]))[0]!;
     case "events":
       return eventsView(sources, query, undefined);
     case "jobEvents":
@@ -129,6 +134,11 @@ async function consensusView(sources: ViewSources): Promise<ConsensusView> {
   return { cluster, tolerance: quorumText(cluster), reigns: sources.history.terms, replicas };
 }
 
+async function scheduleViews(sources: ViewSources, name?: string): Promise<ScheduleView[]> {
+  const schedules = await sources.schedules(name);
+  return schedules.map((schedule) => ({ ...schedule, results: runResults(schedule, sources.job) }));
+}
+
 function jobsView(sources: ViewSources, query: Query): JobsView {
   const search = query.text("search")?.toLowerCase() ?? "";
   const state = query.text("state");
@@ -138,17 +148,27 @@ function jobsView(sources: ViewSources, query: Query): JobsView {
   const all = sources.jobs();
   const byState: Record<string, number> = {};
   for (const job of all) byState[job.state] = (byState[job.state] ?? 0) + 1;
-  const fitting = all.filter((job) => (state === undefined || job.state === state) && fits(job, search));
+  const warned = all.filter((job) => jobResult(job) === "warned");
+  const inState = state === "warned" ? warned : all.filter((job) => (state ?? job.state) === job.state);
+  const fitting = inState.filter((job) => fits(job, search));
   const from = before === undefined ? 0 : fitting.findIndex(({ id }) => id === before) + 1;
   const jobs = fitting.slice(from, from + limit);
   const isEnd = from + limit >= fitting.length;
-  return { jobs, total: fitting.length, next: isEnd ? null : (jobs.at(-1)?.id ?? null), byState };
+  return {
+    jobs,
+    total: fitting.length,
+    next: isEnd ? null : (jobs.at(-1)?.id ?? null),
+    byState,
+    warned: warned.length,
+  };
 }
 
 function fits({ id, name, out, error, schedule }: JobSummary, search: string): boolean {
   return (
     search === "" ||
-    [id, name, out, error?.code, schedule?.name].some((text) => text?.toLowerCase().includes(search))
+    [id, name, out, error?.code, schedule?.name, schedule?.period].some((text) =>
+      text?.toLowerCase().includes(search),
+    )
   );
 }
 
@@ -159,9 +179,14 @@ function jobView(sources: ViewSources, jobId: string): JobView {
   const { spec, splits, partitions, isFinished } = record;
   const { bundle, options } = spec;
   const read = spec.sources ?? [spec];
-  const inputs = read.flatMap((source) => source.inputs);
+  // Until a run is listed, it has the paths of the submission. Its own may be made from a secret, which only workers can mask.
+  const hidesOwn = (spec.bindsInputs ?? spec.secrets) !== undefined;
+  const inputs = read.flatMap((source) =>
+    hidesOwn && "followsDueTime" in source.reader ? [] : source.inputs,
+  );
   return {
     job,
+    ...(spec.schedule && { dueMs: dueTimeOf(spec) }),
     spec: {
       bundle,
       inputs: inputs.slice(0, inputsShownMax),
