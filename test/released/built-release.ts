@@ -22,10 +22,10 @@ export function builtRelease(commit: string): string {
     'mkdir "$0"',
     `git archive ${commit} | tar -x -C "$0"`,
     'cd "$0"',
-    "npx -y pnpm@10 install --frozen-lockfile",
-    // The build of every release is these two steps, and its types have been checked before.
+    "npx -y pnpm@12 install --frozen-lockfile",
+    // The build of a release since 0.10.0 is these two steps, and its types have been checked before.
     "node_modules/.bin/tsc -b --noCheck",
-    "node scripts/dist/bundle.js",
+    "node scripts/dist/bundle-main.js",
     "touch .built",
   ].join(" && ");
   install(`flock "${dir}.lock" sh -c '[ -e "$0/.built" ] || { ${build}; }' "${dir}"`, root);
@@ -39,4 +39,15 @@ export function installRelease(version: string, dir: string): string {
   const command = join(dir, "node_modules/.bin/fanfold");
   symlinkSync("../fanfold/packages/cli/bin/fanfold.js", command);
   return command;
+}
+
+/** Returns whether the coordinators of a released version replicate their log with those of this build. */
+export function hasThisTableFormat(version: string): boolean {
+  const [released, own] = [builtRelease(commits[version]!), root].map(
+    (dir) =>
+      /tableFormat = (\d+)/.exec(
+        readFileSync(join(dir, "packages/scheduler/src/table/table-snapshot.ts"), "utf8"),
+      )![1],
+  );
+  return released === own;
 }

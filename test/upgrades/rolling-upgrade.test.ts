@@ -10,7 +10,7 @@ import {
   outputLines,
   tempFolder,
 } from "../harness/fanfold-process.js";
-import { installRelease, lastVersion } from "../released/built-release.js";
+import { hasThisTableFormat, installRelease, lastVersion } from "../released/built-release.js";
 
 const job = `import { definePipeline, newFiles, textLines } from "fanfold";
   export default definePipeline({ name: "load", inputs: { lines: newFiles(textLines(), { minAge: "0s" }) },
@@ -96,7 +96,8 @@ async function rollsBackAndUpgrades(version: string, coordinators: number): Prom
     await coordinator(n, current);
     await ready(n, "/readyz?rollout");
     await loadsNextFile();
-    await ready(n);
+    if (hasThisTableFormat(version)) await ready(n);
+    else expect(await statusOf(n, "/readyz")).toBe(503);
   }
   for (const n of minority) {
     await coordinator(n, old);
@@ -129,3 +130,10 @@ const promise =
   "is upgraded in part, rolled back and upgraded fully, loads each file once, and serves the old client";
 
 it(`${lastVersion} ${promise}`, () => rollsBackAndUpgrades(lastVersion, 3), 900_000);
+
+// With five, two upgraded coordinators can talk to each other without being a majority.
+it(`${lastVersion} on five coordinators ${promise}`, { timeout: 900_000, tags: "breadth" }, async () => {
+  await rollsBackAndUpgrades(lastVersion, 5);
+  if (!hasThisTableFormat(lastVersion))
+    await expect(coordinator(4, old)).rejects.toThrow("FORMAT_UNSUPPORTED");
+});

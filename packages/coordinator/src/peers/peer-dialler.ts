@@ -51,7 +51,7 @@ export class PeerDialler {
   #slackMs = 0;
   #stopTimer: Cancel | undefined;
   #isClosed = false;
-  /** Whether the latest dial found a peer with an earlier protocol. */
+  /** Whether the peer was last seen with an earlier protocol, or an earlier format of the job table. */
   isOlder = false;
 
   constructor(options: PeerDiallerOptions, handlers: PeerDiallerHandlers, log: NodeLog) {
@@ -147,7 +147,6 @@ export class PeerDialler {
 
   #greet(link: Link<ReplicaMessage>): void {
     this.#dialled = link;
-    this.isOlder = false;
     if (this.#isClosed) {
       link.close("the coordinator is shutting down");
       return;
@@ -162,6 +161,7 @@ export class PeerDialler {
     if (message.type === "replicaWelcome") {
       this.#stopTimer?.();
       this.#isWelcome = true;
+      this.isOlder = false;
       this.#heardUsMs = this.#now();
       this.#redials = 0;
       this.#tell(this.#health.welcomed(), "");

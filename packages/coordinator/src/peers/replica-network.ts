@@ -19,6 +19,7 @@ import {
   replicaMessageBytesMax,
   smallPaxosBytesMax,
 } from "@fanfold/protocol";
+import { tableFormat } from "@fanfold/scheduler";
 import {
   isSealed,
   isWildcardUrl,
@@ -425,6 +426,9 @@ export class ReplicaNetwork {
       this.#redial();
       return hello.id;
     }
+    // Its own refusals name its format only in their text.
+    const dialler = this.#diallers.get(hello.id);
+    if (dialler !== undefined && hello.tableFormat < tableFormat) dialler.isOlder = true;
     if (this.#told.get(hello.id) !== error.message) {
       this.#told.set(hello.id, error.message);
       this.#log.error({ peer: hello.id, code: error.code }, `refused a peer: ${error.message}`);
