@@ -39,6 +39,8 @@ function setVersions(): void {
 }
 
 async function record(commit: string): Promise<void> {
+  // Only the last release's surface is promised.
+  run("git rm -q 'test/released/*/surface.json'");
   run(`bash test/released/store.sh ${commit}`);
   writeFileSync(`test/released/${commit}/surface.json`, `${JSON.stringify(await surface(), null, 2)}\n`);
   edit(

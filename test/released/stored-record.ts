@@ -168,8 +168,8 @@ export class StoredRecord {
   };
 
   async runScript(...words: string[]): Promise<string> {
-    mkdirSync(join(this.dir, "node_modules"));
-    symlinkSync(root, join(this.dir, "node_modules/fanfold"));
+    if (mkdirSync(join(this.dir, "node_modules"), { recursive: true }) !== undefined)
+      symlinkSync(root, join(this.dir, "node_modules/fanfold"));
     return (await promisify(execFile)(process.execPath, words, { cwd: this.dir })).stdout;
   }
 
