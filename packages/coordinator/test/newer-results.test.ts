@@ -178,6 +178,22 @@ describe("a run that the schedule starts itself", () => {
     expect(await cluster.calendar("report")).toEqual([first, "06-02 succeeded"]);
   });
 
+  it.each([
+    ["load", ["05-30", "05-31", "06-02"]],
+    ["report", ["05-30", "05-31", "06-02"]],
+    ["neither", ["05-30", "06-02", "05-31"]],
+  ])("waits for a backfill only if an upsert needs the order, here in %s", async (name, order) => {
+    const optionsOf = (own: string): Partial<SpecOptions> => (own === name ? { dependsOnOrder: true } : {});
+    const cluster = await scheduled([], optionsOf("load"));
+    await cluster.set("report", [], { after: "load", options: optionsOf("report") });
+    await cluster.backfill("load", "2027-05-30", "2027-05-31");
+    await cluster.tick();
+    cluster.nowMs += 24 * hourMs;
+    await cluster.settle();
+    const times = order.map((day) => `${day}T00:30`);
+    expect(cluster.started).toEqual({ load: times, report: times });
+  });
+
   it("does not catch up on days before one that was run by hand", async () => {
     const cluster = new Cluster("2027-06-01T12:00Z");
     await cluster.set("load", ["replacesAll"], { catchUp: true, options: { period: "day" } });

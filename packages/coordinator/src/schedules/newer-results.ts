@@ -10,6 +10,7 @@ import {
   type JobSpec,
   type JobTable,
   outputEffectsOf,
+  readyDue,
   type Schedule,
   withRecord,
 } from "@fanfold/scheduler";
@@ -42,6 +43,21 @@ export function isOvertaken(schedule: Schedule, dueMs: number, nowMs: number): b
     laterDueMs(schedule, dueMs, nowMs) !== undefined &&
     overwriteBetweenRuns(schedule.spec) !== undefined &&
     usesDueTime(schedule.spec)
+  );
+}
+
+/**
+ * Whether a regular run must wait for a backfill, whose remaining runs would undo it. The backfill of a schedule that
+ * replaces a whole output does not count, because it is always confirmed.
+ */
+export function backfillGoesFirst(schedule: Schedule, table: JobTable, nowMs: number): boolean {
+  const needsOrder = ({ spec }: Schedule): boolean =>
+    !outputEffectsOf(spec).includes("replacesAll") &&
+    overwriteBetweenRuns(spec) !== undefined &&
+    usesDueTime(spec);
+  return (
+    readyDue(schedule, nowMs)?.isBackfill === true &&
+    [schedule, ...table.schedules.allAfter(schedule.name)].some(needsOrder)
   );
 }
 

@@ -30,7 +30,7 @@ import type { CommandLog, NodeLog } from "../ports.js";
 import { backfillTimes, isPublished } from "./backfill.js";
 import { calendarOf, dueTimesOf, overdueTimes } from "./due-calendar.js";
 import { DueTimes } from "./due-times.js";
-import { isOvertaken } from "./newer-results.js";
+import { backfillGoesFirst, isOvertaken } from "./newer-results.js";
 import { paramsOf, specOfRun } from "./run-params.js";
 import { ScheduleSecrets } from "./schedule-secrets.js";
 
@@ -106,7 +106,8 @@ export class ScheduleService {
       const change = { type: "rewind", nextMs: dueTimesOf(schedule, table)!.next(nowMs) } as const;
       return this.#change(name, change, admin);
     }
-    const isDue = nextMs !== null && (!isTimed || nextMs <= nowMs);
+    const isDue =
+      nextMs !== null && (!isTimed || nextMs <= nowMs) && !backfillGoesFirst(schedule, table, nowMs);
     const dueMs = isDue ? nextMs : readyDue(schedule, nowMs)?.dueMs;
     if (dueMs === undefined || scheduleStateOf(schedule, table.access) !== "active") return undefined;
     // The run waits while the previous one, or another job with its output, has not ended.

@@ -1,6 +1,6 @@
 /**
  * The due times that a schedule still owes besides its next one, and the outcomes of the others. Backfills, retries and the runs
- * that follow them all wait in one queue. A regular run goes first, so the queue cannot starve it.
+ * that follow them all wait in one queue. A regular run goes first unless a backfill would undo it, so the queue cannot starve it.
  *
  * Only runs whose submission has a `kind` are recorded, so the logs of earlier releases replay to the table that they had.
  */
