@@ -423,8 +423,13 @@ describe.skipIf(!hasPostgres)("a write by key to PostgreSQL", () => {
   );
 
   it("refuses a pipelined batch that would erase a column", async () => {
-    const rows = from([{ id: 1, v: undefined }]).pipelined();
-    await expect(rows.save(sink({ update: true, commitEvery: 1 }))).rejects.toThrow("eraseMissing: true");
+    const rows = from<Row>([
+      { id: 9, gone: true },
+      { id: 1, v: undefined },
+    ]).pipelined();
+    await expect(rows.save(sink({ update: true, deleteIf: "gone", commitEvery: 1 }))).rejects.toThrow(
+      "eraseMissing: true",
+    );
     expect(stored()).toBe("1a 2b 3c 4d");
   });
 

@@ -58,10 +58,16 @@ export function canFlow({ commitEvery, sync, newer, deleteIf }: PostgresSinkOpti
   return commitEvery !== undefined && !sync && (newer === undefined || deleteIf === undefined);
 }
 
-/** A listed column keeps its values if no row at all has its field. Only a row that has them all rules that out. */
-export function hasAllColumns({ columns = [], deleteIf }: PostgresSinkOptions, first: unknown): boolean {
+/** A field in which no row at all has a value is not written, or is refused. Only a row that has them all rules that out. */
+export function hasAllColumns(
+  { columns, deleteIf, eraseMissing }: PostgresSinkOptions,
+  first: unknown,
+): boolean {
+  const row = Object(first);
+  const isGiven = (name: string): boolean =>
+    eraseMissing ? Object.hasOwn(row, name) : ownField(row, name) !== undefined;
   return (
-    Array.isArray(first) || columns.every((name) => name === deleteIf || Object.hasOwn(Object(first), name))
+    Array.isArray(first) || (columns ?? Object.keys(row)).every((name) => name === deleteIf || isGiven(name))
   );
 }
 
@@ -153,6 +159,7 @@ export class PipelinedWrite implements SinkFlow {
       : before.unset;
     const staged = { staging, given, unset: unset ?? [] };
     const surplus = await admitKeys(client, table, tables.nameOf(entry), staged);
+    // This can fail only if the first row was a deletion.
     await checkErasures(client, table, staged);
     this.#warn(await sequenceWarnings(client, table, { written: staging, given }));
     await guard(client, staging);
