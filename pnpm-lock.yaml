@@ -12,6 +12,7 @@ overrides:
   hyparquet-writer>hyparquet: 1.35.6
 
 patchedDependencies:
+  hucre@1.3.0: 7d1056d3d1eac8f245c5952875069574b47c93050646a2548c942b2626062f6a
   hyparquet@1.35.6: a33492be16050c102682ba2d30dcf8206b86a66c31bfbc1d8996843063c214bb
 
 importers:
@@ -470,6 +471,9 @@ importers:
       '@uwdata/flechette':
         specifier: 2.8.1
         version: 2.8.1
+      hucre:
+        specifier: 1.3.0
+        version: 1.3.0(patch_hash=7d1056d3d1eac8f245c5952875069574b47c93050646a2548c942b2626062f6a)
       hyparquet:
         specifier: 1.35.6
         version: 1.35.6(patch_hash=a33492be16050c102682ba2d30dcf8206b86a66c31bfbc1d8996843063c214bb)
@@ -3025,6 +3029,11 @@ packages:
 
   htmlparser2@10.1.0:
     resolution: {integrity: sha512-VTZkM9GWRAtEpveh7MSF6SjjrpNVNNVJfFup7xTY3UpFtm67foy9HDVXneLtFVt4pMz5kZtgNcvCniNFb1hlEQ==}
+
+  hucre@1.3.0:
+    resolution: {integrity: sha512-KGwkZB3BipILI/Y2AxE9nyjt4TWjfuD3xy1Xlx+BDJ4/TIaVHI2iLf1IALK/264RdvVzyonIWTtEHEFpyIxwbw==}
+    engines: {node: '>=24'}
+    hasBin: true
 
   hyparquet-compressors@1.1.6:
     resolution: {integrity: sha512-gaqXrnv/8D2G+uq1RGFZnHZLZUiZEh9RwYMbcQUwJdvkY/e2xRojyABGR+In++MP5TQTze+TTinGqyDGIHIg/g==}
@@ -5913,6 +5922,8 @@ snapshots:
       domhandler: 5.0.3
       domutils: 3.2.2
       entities: 7.0.1
+
+  hucre@1.3.0(patch_hash=7d1056d3d1eac8f245c5952875069574b47c93050646a2548c942b2626062f6a): {}
 
   hyparquet-compressors@1.1.6:
     dependencies:

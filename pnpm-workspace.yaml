@@ -8,5 +8,6 @@ overrides:
   google-auth-library: "-"
   "@platformatic/kafka": "-"
   hyparquet-writer>hyparquet: 1.35.6 # it pins an older one; one copy keeps their types compatible
-patchedDependencies: # counts in damaged files that would exhaust time or memory
-  hyparquet@1.35.6: patches/hyparquet@1.35.6.patch
+patchedDependencies:
+  hucre@1.3.0: patches/hucre@1.3.0.patch # the text "#N/A" stays text, and a carriage return is stored in the form that openpyxl reads
+  hyparquet@1.35.6: patches/hyparquet@1.35.6.patch # counts in damaged files that would exhaust time or memory

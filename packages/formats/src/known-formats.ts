@@ -22,7 +22,7 @@ import {
 import { listedFileBatch } from "./listed-files.js";
 import { ownReader, ownWriter } from "./own/own-format.js";
 import { parquetReader, parquetWriter } from "./parquet/parquet-format.js";
-import { xlsxReader } from "./xlsx/xlsx-format.js";
+import { xlsxReader, xlsxWriter } from "./xlsx/xlsx-format.js";
 
 type InternalWriterOf<Kind> = Extract<InternalWriterSpec, { readonly kind: Kind }>;
 
@@ -53,6 +53,7 @@ const writers: { readonly [Kind in InternalWriterSpec["kind"]]: FormatWriter<Int
   jsonLines: jsonWriter,
   parquet: parquetWriter,
   arrow: arrowWriter,
+  xlsx: xlsxWriter,
   fixedRecords: fixedRecordsWriter,
   records: recordsWriter,
   own: ownWriter,

@@ -54,7 +54,8 @@ export class NumberedSink implements RecordSink {
 
   beginFile(number: string): void {
     const last = this.#unclosed.at(-1);
-    if (last !== undefined && !(last instanceof WideningSink && last.hasParts)) {
+    const mustSettle = this.#writer.kind === "xlsx" || (last instanceof WideningSink && last.hasParts);
+    if (last !== undefined && !mustSettle) {
       this.#close(last);
       this.#unclosed.pop();
       // The error of a sync in the background is reported at the end.

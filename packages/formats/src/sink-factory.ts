@@ -117,9 +117,10 @@ function writeEmpty(
   writer: InternalWriterSpec,
   fileStem: string,
   fields?: readonly string[],
-): SinkSummary | undefined {
+): SinkSummary | Promise<SinkSummary> | undefined {
   const flat = writer.kind === "records" || isMerged(writer) ? undefined : withColumns(writer, fields);
-  return flat && formatWriter(flat).open(flat, fileStem).close();
+  const sink = flat && formatWriter(flat).open(flat, fileStem);
+  return flat?.kind === "xlsx" ? sink!.settled!().then(() => sink!.close()) : sink?.close();
 }
 
 /**
@@ -131,7 +132,7 @@ function withColumns(
   names?: readonly string[],
 ): WriterSpec | undefined {
   const writer = given as WriterSpec;
-  if (writer.kind === "csv") {
+  if (writer.kind === "csv" || writer.kind === "xlsx") {
     const columns = writer.columns ?? names;
     return columns?.length ? { ...writer, columns } : undefined;
   }

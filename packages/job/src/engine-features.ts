@@ -80,6 +80,12 @@ const features: readonly Feature[] = [
     isUsedBy: ({ writer }) => writer?.table?.kind === "iceberg",
   },
   { name: "xlsx()", since: "0.7.0", part: "reader", isUsedBy: ({ reader }) => reader?.kind === "xlsx" },
+  {
+    name: "writing xlsx()",
+    since: "0.11.0",
+    part: "writer",
+    isUsedBy: ({ writer }) => writer?.kind === "xlsx",
+  },
   { name: "delta({ compact })", since: "0.6.0", isUsedBy: ({ writer }) => writer?.table?.compacts === true },
   {
     name: "delta({ vacuum })",

@@ -199,6 +199,7 @@ export {
   type Writer,
   type WriterSpec,
   type XlsxSpec,
+  type XlsxWriterSpec,
 } from "./formats/format.js";
 export { isJoinable, readerFacts, writerFacts } from "./formats/format-facts.js";
 export { type Guess, type GuessOptions, guess, optionsFor } from "./formats/guess.js";

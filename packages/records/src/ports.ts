@@ -213,7 +213,7 @@ export interface SinkFactory {
     writer: InternalWriterSpec,
     fileStem: string,
     fields?: readonly string[],
-  ): SinkSummary | undefined;
+  ): SinkSummary | Promise<SinkSummary> | undefined;
 }
 
 /** The position of the record that is being mapped. */

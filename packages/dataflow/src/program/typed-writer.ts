@@ -19,7 +19,7 @@ export function typedWriter(writer: WriterSpec, planned: readonly ColumnSpec[]):
     const others = planned.filter(({ name }) => !own.some((column) => column.name === name));
     return fields === undefined && others.length > 0 ? { ...writer, planned: [...others, ...own] } : writer;
   }
-  if (writer.kind !== "csv" && writer.kind !== "jsonLines") return writer;
+  if (writer.kind !== "csv" && writer.kind !== "jsonLines" && writer.kind !== "xlsx") return writer;
   const { dates } = writer;
   const shortensDays = writer.kind === "csv" && dates?.dateFormat === undefined;
   // Declare only the columns whose planned type changes how they are formatted. The values alone decide the

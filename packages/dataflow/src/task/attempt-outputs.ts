@@ -264,13 +264,18 @@ export class AttemptOutputs {
   async close(pace: Pace): Promise<OutputFile[]> {
     for (const { sink } of this.#open)
       if (sink.settled !== undefined) await sink.settled(() => pace.restWhenDue());
-    return this.#open.flatMap(({ name, kind, spec, sink }) => {
-      if (sink.hasNothing !== true) return [{ ...sink.close(), name, kind }];
+    const files: OutputFile[] = [];
+    for (const { name, kind, spec, sink } of this.#open) {
+      if (sink.hasNothing !== true) {
+        files.push({ ...sink.close(), name, kind });
+        continue;
+      }
       sink.abort();
       const { fields } = this.#outputs.rows.find((each) => each.name === name) ?? {};
-      const empty = this.#sinks.writeEmpty?.(spec, join(this.#outputDir, name), fields);
-      return empty === undefined ? [] : [{ ...empty, name: placeholderPrefix + name, kind }];
-    });
+      const empty = await this.#sinks.writeEmpty?.(spec, join(this.#outputDir, name), fields);
+      if (empty !== undefined) files.push({ ...empty, name: placeholderPrefix + name, kind });
+    }
+    return files;
   }
 
   /** Closes and removes all files. Never throws. */

@@ -13,6 +13,7 @@ import {
   parquet,
   textLines,
   type Writer,
+  xlsx,
 } from "@fanfold/job";
 
 const compressible: Readonly<Record<string, (options: CompressionOption) => Writer>> = {
@@ -22,7 +23,13 @@ const compressible: Readonly<Record<string, (options: CompressionOption) => Writ
   ndjson: (options) => jsonLines(options),
   txt: (options) => textLines(options),
 };
-const others: Readonly<Record<string, () => Writer>> = { json: jsonLines, parquet, arrow, feather: arrow };
+const others: Readonly<Record<string, () => Writer>> = {
+  json: jsonLines,
+  parquet,
+  arrow,
+  feather: arrow,
+  xlsx,
+};
 
 function extensionsOf(path: string): readonly (string | undefined)[] {
   return /\.(\w+)(?:\.(gz|zst))?$/.exec(path.toLowerCase())?.slice(1) ?? [];
@@ -90,7 +97,7 @@ const emptyZstdFrame = "28b52ffd2000010000";
 
 /** Returns the content of a table that has no rows, and whose columns the plan does not know. @throws `USAGE` */
 function withoutColumns(path: string): Buffer {
-  if (/\.(parquet|arrow|feather)$/.test(path))
+  if (/\.(parquet|arrow|feather|xlsx)$/.test(path))
     throw new FanfoldError(
       "USAGE",
       "There are no rows, so the columns of the file are not known. Name them with select() before save().",

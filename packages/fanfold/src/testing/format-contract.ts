@@ -154,6 +154,7 @@ class TriedFormat<T> {
         if (index < lists[at]!.length) sink.writeValue(lists[at]![index]);
       }
     }
+    for (const sink of sinks) await sink.settled?.();
     return sinks.flatMap((sink) => {
       if (sink.hasNothing !== true) return sink.close().path;
       sink.abort();

@@ -263,8 +263,9 @@ export class FolderSink implements RecordSink {
   /** Returns the first row of a file, or `blankRow` in its place. @throws `VALUE_UNSUPPORTED` if the file would have no columns, and so could not hold rows */
   #checkedFirst(row: object, inferred: readonly unknown[] | undefined): object {
     const writer = this.#writer;
-    if (writer.kind !== "csv" && writer.kind !== "parquet" && writer.kind !== "arrow") return row;
-    const declared = writer.kind === "csv" ? writer.columns : writer.fields;
+    const listsNames = writer.kind === "csv" || writer.kind === "xlsx";
+    if (!listsNames && writer.kind !== "parquet" && writer.kind !== "arrow") return row;
+    const declared = listsNames ? writer.columns : writer.fields;
     if (!this.#hasNoColumns && (declared ?? inferred ?? Object.keys(row)).length > 0) return row;
     const message = (outcome: string): string =>
       `inFolders: all columns are partition columns (${this.#names.join(", ")}), so the files of ${writer.kind}() ${outcome}; add a column, partition by fewer, or use jsonLines()`;

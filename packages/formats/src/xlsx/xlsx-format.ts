@@ -1,10 +1,10 @@
-/** The reader of `xlsx()`. */
+/** The reader and the writer of `xlsx()`. */
 
 import { FanfoldError, type Warn, type XlsxSpec } from "@fanfold/job";
 import type { RecordBatch } from "@fanfold/records";
 import { inputName } from "@fanfold/stores";
 import { ColumnNames } from "../columns/column-names.js";
-import type { FileLook, FormatReader, ReadContext, ReaderOf } from "../format.js";
+import type { FileLook, FormatReader, FormatWriter, ReadContext, ReaderOf, WriterOf } from "../format.js";
 import type { OpenInput } from "../open-input.js";
 import { isMalformed } from "../text/malformed.js";
 import { totalsAmong } from "../text/totals-row.js";
@@ -12,9 +12,14 @@ import { type SheetHeader, sheetHeader } from "./sheet-header.js";
 import { SheetRecords } from "./sheet-records.js";
 import { hasData, type SheetRow, sheetRows, textOfCell } from "./sheet-rows.js";
 import { openWorkbook, type Sheet, type Workbook } from "./workbook.js";
+import { WorkbookSink } from "./workbook-sink.js";
 
 // A sheet is one compressed stream, so it cannot be split.
 export const xlsxReader: FormatReader<ReaderOf<"xlsx">> = { read, look, cuts: () => Promise.resolve([]) };
+
+export const xlsxWriter: FormatWriter<WriterOf<"xlsx">> = {
+  open: (spec, fileStem) => new WorkbookSink(`${fileStem}.xlsx`, spec),
+};
 
 /** The header is searched among this many rows. */
 const firstRowsMax = 100;

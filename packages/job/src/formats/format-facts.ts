@@ -63,6 +63,7 @@ export const writerFacts: Readonly<Record<WriterSpec["kind"], WriterFacts>> = {
     isTable: true,
     standalone: { name: "Arrow", extensions: [".arrow", ".arrows"] },
   },
+  xlsx: { isJoinable: false, isTable: true, standalone: { name: "Excel", extensions: [".xlsx"] } },
 };
 
 /** Whether a writer's files can be concatenated. Those of a custom format with a head or a tail cannot, nor can archives. */

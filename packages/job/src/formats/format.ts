@@ -264,7 +264,16 @@ export type WriterSpec = InFolders & {
     | { readonly kind: "textLines" }
     | { readonly kind: "jsonLines"; readonly dates?: DateColumns; readonly bigints?: "number" }
     | CsvWriterSpec
+    | XlsxWriterSpec
   );
+
+export interface XlsxWriterSpec {
+  readonly kind: "xlsx";
+  readonly sheet?: string;
+  readonly columns?: readonly string[];
+  /** Only the exact types matter, because other values show their own. */
+  readonly dates?: DateColumns;
+}
 
 /** Set by `inFolders` for a partitioned table. */
 interface InFolders {

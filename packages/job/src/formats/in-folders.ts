@@ -44,9 +44,7 @@ export function inFolders<const N extends string, F extends Writer | (Reader<unk
     );
   if (reader?.archives !== undefined) throw formatInvalid("inFolders cannot be combined with inArchives()");
   const kinds = Object.entries(readerFacts).flatMap(([kind, { hasColumns }]) => (hasColumns ? kind : []));
-  if (
-    ![reader, reader?.kind === "xlsx" ? reader : writer].every((spec) => kinds.includes(spec?.kind ?? ""))
-  ) {
+  if (![reader, writer].every((spec) => kinds.includes(spec?.kind ?? ""))) {
     throw formatInvalid(
       `inFolders: the format must be ${kinds.slice(0, -1).join("(), ")}() or ${kinds.at(-1)}()`,
     );

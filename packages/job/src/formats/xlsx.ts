@@ -1,12 +1,12 @@
 import { type OptionNames, warned } from "../errors/option-names.js";
 import { type DateOptions, datedFields } from "./date-format.js";
-import type { Reader, XlsxSpec } from "./format.js";
+import type { Reader, Writer, XlsxSpec, XlsxWriterSpec } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
 import { type DeclaredRecord, type FieldOptions, type FlatFields, fieldSpecs } from "./schema.js";
 
-/** The options of `xlsx()`. `dateFormat` applies to dates that are stored as text. */
+/** The options of `xlsx()`. `dateFormat` applies to dates that are stored as text. Writing uses only `sheet` and `fields`. */
 export interface XlsxOptions extends DateOptions {
-  /** The name of the sheet, or its position, counted from 1. Default: the first visible sheet that has data. */
+  /** The name of the sheet, or its position, counted from 1. Default: the first visible sheet that has data, or `Sheet1` when writing. */
   readonly sheet?: string | number;
   /** `true` (default) takes the names from the sheet's header; an array supplies the names, and every row is read as data. */
   readonly header?: true | readonly string[];
@@ -40,6 +40,10 @@ export const xlsxOptions: OptionNames<XlsxOptions & FieldOptions<FlatFields>> = 
  *
  * One task reads each workbook, and streams its rows. Encrypted workbooks, `.xls` and `.xlsb` are not supported.
  *
+ * As a writer, it makes a workbook with one sheet, whose columns are the `fields`, or else all fields of the rows. Text stays text, even
+ * `=1+2`. Numbers, booleans, days and times keep their types, unless Excel would change the value: that is written as text, with a warning.
+ * More than 1,048,575 rows, 16,384 columns or 32,767 characters in a cell are refused.
+ *
  * @throws `RECORD_MALFORMED` for a cell that is not of its declared type, or a missing sheet or column; `LIMIT_EXCEEDED`,
  * `INPUT_CORRUPT`; `JOB_INVALID` for an invalid declaration or option.
  * @example
@@ -47,19 +51,27 @@ export const xlsxOptions: OptionNames<XlsxOptions & FieldOptions<FlatFields>> = 
  */
 export function xlsx<const F extends FlatFields>(
   options: XlsxOptions & FieldOptions<F>,
-): Reader<DeclaredRecord<F>>;
-export function xlsx<T = Readonly<Record<string, unknown>>>(options?: XlsxOptions): Reader<T>;
-export function xlsx(options: XlsxOptions & Partial<FieldOptions<FlatFields>> = {}): Reader<unknown> {
+): Reader<DeclaredRecord<F>> & Writer;
+export function xlsx<T = Readonly<Record<string, unknown>>>(options?: XlsxOptions): Reader<T> & Writer;
+export function xlsx(
+  options: XlsxOptions & Partial<FieldOptions<FlatFields>> = {},
+): Reader<unknown> & Writer {
   checkValues(options);
   const { sheet, header, skip, nulls, maxBytes } = options;
   const declared = options.fields === undefined ? undefined : fieldSpecs("xlsx", options.fields);
-  const { fields, warnings } = datedFields("xlsx", declared, options);
+  const { fields, dates, warnings } = datedFields("xlsx", declared, options);
   const told = Object.entries({ sheet, header, skip, nulls, maxBytes, fields });
   const reader: XlsxSpec = {
     kind: "xlsx",
     ...Object.fromEntries(told.filter(([, value]) => value !== undefined)),
   };
-  return { reader, ...warned("xlsx", options, xlsxOptions, warnings) };
+  const writer: XlsxWriterSpec = {
+    kind: "xlsx",
+    ...(typeof sheet === "string" && { sheet }),
+    ...(fields && { columns: fields.map(({ name }) => name) }),
+    ...(dates && { dates }),
+  };
+  return { reader, writer, ...warned("xlsx", options, xlsxOptions, warnings) };
 }
 
 function checkValues({ sheet = 1, header = true, skip = 0, nulls = [], maxBytes = 1 }: XlsxOptions): void {

@@ -109,7 +109,7 @@ function lostInOutput(
   { name, of, writer, sink }: StepOutput,
   { written, kept, named }: Readonly<Record<"written" | "kept" | "named", TypedPlace>>,
 ): readonly (LostField & { readonly isThere: boolean })[] {
-  const isText = writer.kind === "csv" || writer.kind === "jsonLines";
+  const isText = writer.kind === "csv" || writer.kind === "jsonLines" || writer.kind === "xlsx";
   const infersTypes = (writer.kind === "parquet" || writer.kind === "arrow") && writer.fields === undefined;
   if (sink !== undefined || !(isText || infersTypes)) return [];
   const { schema } = named.steps[of]!;
@@ -120,7 +120,8 @@ function lostInOutput(
     if (!isThere && schema !== undefined) return [];
     if (isText && writer.dates?.columns.some((column) => column.name === field && column.type)) return [];
     if (infersTypes && writer.planned?.some((column) => column.name === field)) return [];
-    if (writer.kind === "csv" && writer.columns?.includes(field) === false) return [];
+    if ((writer.kind === "csv" || writer.kind === "xlsx") && writer.columns?.includes(field) === false)
+      return [];
     const warning = `The output ${shown(name)} stores ${shown(field)} as ${isExactTime(type) ? "an integer" : "text"}, because the plan has lost its type ${type} in a function. Declare it with ${declaration(writer, field, type)}.`;
     return { output: name, field, valueType: isExactTime(type) ? "bigint" : "string", warning, isThere };
   });

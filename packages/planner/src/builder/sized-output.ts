@@ -32,6 +32,8 @@ export function fileSizeOf(
   const hasOwnNames = writer.kind === "wholeFiles" && writer.archives === undefined;
   if (sink !== undefined || writer.table !== undefined || hasOwnNames)
     throw new StepMistake(`${unit} cannot be used with a sink, delta() or plain wholeFiles()`);
+  if (unit === "bytesPerFile" && writer.kind === "xlsx")
+    throw new StepMistake("bytesPerFile cannot be used with xlsx(): use rowsPerFile");
   if (unit === "bytesPerFile") return { unit, amount: bytesOf(value) };
   return {
     unit,
