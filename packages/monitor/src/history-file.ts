@@ -88,7 +88,7 @@ export class HistoryFile {
     this.#writtenIndex = this.#history.index;
     const content = { ...this.#history.stored(), listed: this.#events.list({ afterIndex: 0 }) };
     try {
-      await writeFile(part, await encode(content));
+      await writeFile(part, await encode(content), { mode: 0o600 });
       await rename(part, this.#path);
     } catch (error) {
       this.#tell(`cannot be written: ${error}`);

@@ -55,13 +55,15 @@ export async function createCertificates(names: readonly string[], options: Cert
       "USAGE",
       `${shared}.pem would be both a certificate and a private key; choose another name.`,
     );
-  const taken = names.filter(isThere).map((name) => join(options.dir, `${name}.pem`));
-  if (taken.length > 0 && !options.force && !options.keep) {
+  const wanted = options.keep ? names.filter((name) => !isThere(name)) : names;
+  const taken = wanted
+    .flatMap((name) => [name, `${name}-key`].find(isThere) ?? [])
+    .map((stem) => join(options.dir, `${stem}.pem`));
+  if (taken.length > 0 && !options.force) {
     throw new FanfoldError("OUTPUT_EXISTS", `${taken.join(", ")} already exists; use --force to replace it.`);
   }
   const authority = await authorityIn(options.dir);
   const made: { name: string; cert: string; key: string }[] = [];
-  const wanted = options.keep ? names.filter((name) => !isThere(name)) : names;
   for (const name of wanted) made.push({ name, ...(await createOne(name, authority, options)) });
   const ca = join(options.dir, "ca.pem");
   const secret = join(options.dir, "secret");
@@ -86,6 +88,11 @@ async function authorityIn(dir: string): Promise<Authority> {
     );
   if (existsSync(certPath))
     return { cert: readFileSync(certPath, "utf8"), key: readFileSync(keyPath, "utf8") };
+  if (existsSync(keyPath))
+    throw new FanfoldError(
+      "USAGE",
+      `${certPath} is missing; put it back, or move ${keyPath} away to create a new authority.`,
+    );
   const authority = await createAuthority(0);
   writeFileSync(keyPath, authority.key, { mode: 0o600 });
   writeFileSync(certPath, authority.cert);

@@ -15,6 +15,7 @@ import { recordHealthAddress } from "../connection/health-address.js";
 import { schemed, type TlsOptions, tlsIdentityOf } from "../connection/tls-options.js";
 import { createLog, untilSignalled } from "../daemon-process.js";
 import { printWarning } from "../display/print-warning.js";
+import { openOwnFolder } from "../files/own-folder.js";
 import { hasChosenToken, readToken } from "../files/token-file.js";
 import { currentLogin, logInOnCoordinator } from "../joining/current-login.js";
 import { issuerIn } from "../joining/issuer.js";
@@ -47,6 +48,7 @@ const membersPollMs = 60_000;
 
 export async function coordinator(given: CoordinatorCommandOptions): Promise<void> {
   const joined = joinedIn(given, "coordinator");
+  openOwnFolder(resolve(given.dataDir), "coordinator");
   await run(joined === undefined ? given : await optionsOfJoined(given, joined), joined);
 }
 

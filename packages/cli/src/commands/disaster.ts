@@ -1,5 +1,6 @@
 /** `fanfold cluster restore` and `recover`: makes the data folder of a new cluster, from a backup or from a surviving coordinator. */
-import { existsSync, mkdirSync } from "node:fs";
+
+import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline/promises";
 import {
@@ -21,6 +22,7 @@ import { printJson } from "../display/json-answer.js";
 import { terminalSafe } from "../display/terminal-safe.js";
 import { ExitError } from "../exit-codes.js";
 import { readBackup } from "../files/backup-file.js";
+import { openOwnFolder } from "../files/own-folder.js";
 import { IdentityFolder } from "../joining/identity-folder.js";
 import type { JobCommandOptions } from "./jobs.js";
 
@@ -44,7 +46,6 @@ export async function restore(file: string, options: RestoreOptions): Promise<vo
   // The whole file is checked before anything is written.
   const { header, table: compressed } = await readBackup(file, () => undefined);
   const table = tableOfBackup(compressed);
-  mkdirSync(dataDir, { recursive: true });
   await whileLocked(dataDir, async () => {
     if (hasLog(dataDir))
       throw new FanfoldError("USAGE", `${dataDir} already contains a log. Restore into an empty --data-dir.`);
@@ -94,6 +95,7 @@ export async function recover(options: RecoverOptions): Promise<void> {
 }
 
 async function whileLocked(dataDir: string, work: () => Promise<void>): Promise<void> {
+  openOwnFolder(dataDir, "coordinator");
   const lock = await lockFolder(dataDir);
   await work().finally(() => lock.release());
 }

@@ -3,7 +3,7 @@
 import { createPublicKey } from "node:crypto";
 import { readFileSync, rmSync } from "node:fs";
 import { hostname, userInfo } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { createInterface } from "node:readline/promises";
 import { hasLog } from "@fanfold/coordinator";
 import { FanfoldError } from "@fanfold/job";
@@ -13,6 +13,7 @@ import { createAuthority, createKey } from "../connection/certificates.js";
 import { schemed } from "../connection/tls-options.js";
 import { printJson } from "../display/json-answer.js";
 import { printWarning } from "../display/print-warning.js";
+import { type FolderKind, openOwnFolder } from "../files/own-folder.js";
 import { stateFolder, userFolder } from "../files/user-folders.js";
 import { currentLogin, logInOnCoordinator, logInWith, loginFile } from "../joining/current-login.js";
 import { askCoordinators, fetchAuthority } from "../joining/enrolment-client.js";
@@ -55,7 +56,7 @@ export async function initCluster({ certTtl, protectJobs, ...options }: InitOpti
   const dataDir = options.dataDir ?? defaultFolder("coordinator");
   const folder = IdentityFolder.of(dataDir);
   if (folder.identity === undefined) {
-    assertUnused(dataDir);
+    openUnused(dataDir, "coordinator");
     if (options.advertise === undefined)
       throw new FanfoldError(
         "USAGE",
@@ -130,7 +131,7 @@ async function admitDaemon(
 ): Promise<void> {
   const folder = IdentityFolder.of(dataDir);
   const before = folder.identity;
-  assertUnused(dataDir);
+  openUnused(dataDir, invitation.role === "worker" ? "worker" : "coordinator");
   let advertise: Address | undefined;
   if (invitation.role === "coordinator") {
     assertNoWorkerOptions(options);
@@ -283,7 +284,8 @@ async function readInvitation(file: string | undefined): Promise<InvitationText>
   }
 }
 
-function assertUnused(dataDir: string): void {
+function openUnused(dataDir: string, kind: FolderKind): void {
+  openOwnFolder(resolve(dataDir), kind);
   if (hasLog(dataDir))
     throw new FanfoldError(
       "FOLDER_MISMATCH",

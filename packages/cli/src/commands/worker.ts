@@ -1,4 +1,5 @@
 /** `fanfold worker`: runs a worker until it is stopped. After a SIGTERM it first finishes its tasks. */
+
 import { hostname, totalmem } from "node:os";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -28,6 +29,7 @@ import { type ClusterOptions, targetOf } from "../connection/target.js";
 import { tlsIdentityOf } from "../connection/tls-options.js";
 import { createLog, untilSignalled } from "../daemon-process.js";
 import { printJson } from "../display/json-answer.js";
+import { openOwnFolder } from "../files/own-folder.js";
 import { hasChosenToken } from "../files/token-file.js";
 import {
   addressTowards,
@@ -66,6 +68,7 @@ export interface WorkerCommandOptions extends ClusterOptions {
 export async function worker(given: WorkerCommandOptions): Promise<void> {
   if (given.drain !== undefined) return await drainOther(given.drain, given);
   const joined = joinedIn(given, "worker");
+  openOwnFolder(resolve(given.dataDir), "worker");
   await run(joined === undefined ? given : await optionsOfJoined(given, joined), joined);
 }
 

@@ -48,7 +48,10 @@ function areProcesses(value: unknown): value is readonly PlannedProcess[] {
 function isProcess(value: unknown): boolean {
   const { name, args, url, pid } = (value ?? {}) as Readonly<Record<string, unknown>>;
   const isNamed =
-    typeof name === "string" && Array.isArray(args) && args.every((arg) => typeof arg === "string");
+    typeof name === "string" &&
+    /^\w+$/.test(name) &&
+    Array.isArray(args) &&
+    args.every((arg) => typeof arg === "string");
   return isNamed && isMaybe(url, "string") && isMaybe(pid, "number");
 }
 

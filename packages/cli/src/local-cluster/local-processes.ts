@@ -9,8 +9,10 @@ import {
   existsSync,
   mkdirSync,
   openSync,
+  readdirSync,
   readFileSync,
   renameSync,
+  rmdirSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -19,6 +21,7 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { dialReason } from "@fanfold/transport";
 import { type ClusterSummary, CoordinatorClient, FanfoldError } from "fanfold";
+import { markerOf, openOwnFolder } from "../files/own-folder.js";
 import { readToken } from "../files/token-file.js";
 import { commandLineOf } from "./command-line-of.js";
 import { planFileName } from "./local-cluster-place.js";
@@ -108,7 +111,7 @@ export class LocalProcesses {
     size: ClusterSize,
     tell: (line: string) => void,
   ): Promise<{ readonly plan: ClusterPlan; readonly started: number }> {
-    mkdirSync(this.dir, { recursive: true, mode: 0o700 });
+    openOwnFolder(this.dir, "cluster");
     this.#makeToken();
     const plan = await this.#planFor(size);
     const started: PlannedProcess[] = [];
@@ -140,11 +143,18 @@ export class LocalProcesses {
     return ended;
   }
 
-  /** Removes the logs, data folders and process list of a stopped cluster. */
+  /** Removes the files of a stopped cluster. Only its list of processes proves which those are. */
   purge(): void {
-    for (const entry of [planFileName, "token", "logs", "data"]) {
-      rmSync(join(this.dir, entry), { recursive: true, force: true });
+    const plan = this.plan();
+    if (plan === undefined) return;
+    for (const { name } of [...plan.coordinators, ...plan.workers]) {
+      rmSync(join(this.dir, "data", name), { recursive: true, force: true });
+      rmSync(this.#logOf(name), { force: true });
     }
+    for (const folder of ["data", "logs"].map((name) => join(this.dir, name)))
+      if (existsSync(folder) && readdirSync(folder).length === 0) rmdirSync(folder);
+    for (const file of [join(this.dir, "token"), markerOf(this.dir, "cluster"), this.#planFile])
+      rmSync(file, { force: true });
   }
 
   get #planFile(): string {

@@ -159,7 +159,7 @@ export const clusterVerbs: readonly Verb[] = [
     name: "cluster down",
     summary: "stop the cluster that cluster up started",
     group,
-    options: [localDir, flag("--purge", "also delete its folder, with logs and job history"), json],
+    options: [localDir, flag("--purge", "also delete its data, logs and job history"), json],
     examples: ["fanfold cluster down"],
     load: async () => (await import("../commands/local-cluster.js")).clusterDown,
   },

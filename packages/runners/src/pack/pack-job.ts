@@ -55,8 +55,9 @@ export async function packJob(jobFile: string, options: PackOptions): Promise<Pa
       "--out must be a folder on this machine. Upload its two files afterwards.",
     );
   const [main, archive] = [join(options.out, "main.py"), join(options.out, "fanfold.tar.gz")];
-  if (existsSync(main) && !readFileSync(main, "utf8").startsWith(banner))
-    throw new FanfoldError("OUTPUT_EXISTS", `${main} is not from fanfold pack. Choose another folder.`);
+  const taken = [main, archive].find((path) => existsSync(path));
+  if (taken !== undefined && !(taken === main && readFileSync(main, "utf8").startsWith(banner)))
+    throw new FanfoldError("OUTPUT_EXISTS", `${taken} is not from fanfold pack. Choose another folder.`);
   const dir = makeTemporaryFolder("fanfold-pack-");
   try {
     const [node, home, id] = [packedNodeOf(options.node, dir), join(dir, "home"), `fanfold-${randomUUID()}`];

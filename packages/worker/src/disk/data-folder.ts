@@ -10,6 +10,9 @@ import { confined, isConfined } from "@fanfold/tables";
 /** The name prefix of folders that were moved to the data folder and are being deleted. */
 const discardedPrefix = "discarded-";
 
+/** The folders hold users' rows and code, and the data folder itself may be open to others, as a mounted volume is. */
+export const privateFolders = { recursive: true, mode: 0o700 } as const;
+
 export function jobDirIn(dataDir: string, jobId: string): string {
   return join(dataDir, "jobs", jobId);
 }
@@ -25,13 +28,13 @@ export function segmentIn(dataDir: string, attempt: AttemptId): string {
 
 /** Returns the path for a copy of another worker's segment. An earlier copy there is left alone. @throws `PATH_ESCAPES` */
 export function createCopyPath(dataDir: string, attempt: AttemptId): string {
-  mkdirSync(confined(dataDir, workDirIn(dataDir, attempt)), { recursive: true });
+  mkdirSync(confined(dataDir, workDirIn(dataDir, attempt)), privateFolders);
   return segmentIn(dataDir, attempt);
 }
 
 /** Prepares the folder at start-up, and returns the attempts of each job that an earlier process has left. */
 export function openDataFolder(dataDir: string): Map<string, Set<string>> {
-  mkdirSync(join(dataDir, "jobs"), { recursive: true });
+  mkdirSync(join(dataDir, "jobs"), privateFolders);
   for (const dir of discardedIn(dataDir)) removeSoon(dir);
   return new Map(readdirSync(join(dataDir, "jobs")).map((jobId) => [jobId, attemptsIn(dataDir, jobId)]));
 }
@@ -51,9 +54,9 @@ export function createEmpty(dataDir: string, dir: string): void {
   // Checking the parent is enough, because a folder that is created inside it cannot be a link.
   confined(dataDir, dirname(dir));
   // The folder almost never exists, and finding that out is cheaper than trying to remove it.
-  if (mkdirSync(dir, { recursive: true }) !== undefined) return;
+  if (mkdirSync(dir, privateFolders) !== undefined) return;
   rmSync(dir, { recursive: true, force: true });
-  mkdirSync(dir, { recursive: true });
+  mkdirSync(dir, privateFolders);
 }
 
 /** Frees the name of a folder at once. If it is a symbolic link, only the link is removed. */

@@ -15,7 +15,15 @@ import type { Remote } from "../remote-calls.js";
 import { lacksPackages } from "../sent/own-packages.js";
 import { archivesNeeded, type SentArchive } from "../sent/sent-list.js";
 import { CopyReader, type CopyRoom, CopyWriter } from "./copy-files.js";
-import { createEmpty, discard, discardWork, jobDirIn, removeAllJobs, removeSoon } from "./data-folder.js";
+import {
+  createEmpty,
+  discard,
+  discardWork,
+  jobDirIn,
+  privateFolders,
+  removeAllJobs,
+  removeSoon,
+} from "./data-folder.js";
 import { type Fetch, partitionReplies, type ReplyBatches } from "./partition-replies.js";
 import { SegmentCache } from "./segment-cache.js";
 
@@ -43,7 +51,7 @@ export class DiskCalls {
   }
 
   makeFolder(dir: string): void {
-    mkdirSync(dir, { recursive: true });
+    mkdirSync(dir, privateFolders);
   }
 
   removeTree(dir: string): Promise<void> | undefined {
@@ -80,7 +88,7 @@ export class DiskCalls {
   /** Replaces a file atomically, without following a link in its place. */
   replaceFile(path: string, bytes: Uint8Array): void {
     // A cleaner of temporary files may have removed the folder while it was empty.
-    mkdirSync(dirname(path), { recursive: true });
+    mkdirSync(dirname(path), privateFolders);
     rmSync(`${path}.new`, { force: true });
     writeFileSync(`${path}.new`, bytes, { flag: "wx" });
     renameSync(`${path}.new`, path);

@@ -151,7 +151,7 @@ function blame(thrown: unknown): void {
 function createTempFolder(dir: string): void {
   useTempFolder(dir);
   try {
-    mkdirSync(dir, { recursive: true });
+    mkdirSync(dir, { recursive: true, mode: 0o700 });
   } catch {
     // The disk may be full. The attempts that need it report that.
   }

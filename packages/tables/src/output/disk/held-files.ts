@@ -38,7 +38,7 @@ export async function holdFiles<F extends WinningFile>(
       throw new FanfoldError("USAGE", message, { details: { retry: "never" } });
     }
     try {
-      if (isWanted) mkdirSync(dir, { recursive: true });
+      if (isWanted) mkdirSync(dir, { recursive: true, mode: 0o700 });
       const to = join(dir, file.sha256);
       if (isWanted) await moveFile({ from: file.path, to, bytes: file.bytes }, `${to}.${process.pid}`);
     } catch (error) {
