@@ -42,6 +42,7 @@ export { ExactFolders } from "./disk/exact-folders.js";
 export { chunksOfFile } from "./disk/file-chunks.js";
 export { filesOnDisk } from "./disk/files-on-disk.js";
 export { entriesIn, entriesToTake, isValueFolder } from "./disk/folder-entries.js";
+export { closeLike, takeAccessOf } from "./disk/followed-access.js";
 export { manifestHead, manifestIfAny, manifestParts, readManifest } from "./disk/manifest-files.js";
 export { isFolderRemoved } from "./disk/removed-folder.js";
 export { garbageRemoval, removeTree, treeRemoval, valueFolderRemoval } from "./disk/removed-tree.js";

@@ -1,9 +1,17 @@
 /** Publishes an output that is one file, with no manifest. */
 import { randomUUID } from "node:crypto";
-import { chmod, link, lstat, open, realpath, rename, rm, stat } from "node:fs/promises";
+import { link, lstat, open, realpath, rename, rm, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
-import { chunksOfFile, filesAt, isGone, isInStore, outputStoreOf, syncFolderIfAny } from "@fanfold/stores";
+import {
+  chunksOfFile,
+  filesAt,
+  isGone,
+  isInStore,
+  outputStoreOf,
+  syncFolderIfAny,
+  takeAccessOf,
+} from "@fanfold/stores";
 import { publicationError } from "./destination.js";
 import { stageBeside } from "./disk/file-staging.js";
 import { makeFolders } from "./disk/made-folders.js";
@@ -71,7 +79,7 @@ async function placeOnDisk(
     await handle.sync().finally(() => handle.close());
     // A private file must not become readable by being replaced.
     const earlier = await stat(path).catch(() => undefined);
-    if (earlier !== undefined) await chmod(hidden, earlier.mode);
+    if (earlier !== undefined) takeAccessOf(earlier, hidden);
     // Unlike a rename, a link never replaces a file. Some disks have no links.
     await link(hidden, path).catch(async () => {
       await checkName(path, force);

@@ -12,7 +12,7 @@
  * output, but there is never a mixture. With a `mode`, the output is updated in place: see `table-update.ts`.
  * A folder that a rename cannot replace is filled instead: see `filled-folder.ts`.
  */
-import { chmodSync, existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
@@ -29,6 +29,7 @@ import {
   paced,
   pendingName,
   syncFolderIfAny,
+  takeAccessOf,
   valueFolderRemoval,
 } from "@fanfold/stores";
 import { siteOf } from "../destination.js";
@@ -154,8 +155,10 @@ export class Publication {
     const { out } = this.#request;
     const stats = targetStats(out);
     if (stats === undefined) return;
-    // Keep the permissions that the user has given the existing folder.
-    unlessGone(() => chmodSync(this.#folder, stats.mode & 0o7777));
+    // Keep the permissions that the user has given the existing folders.
+    for (const name of this.#request.outputNames ?? [])
+      unlessGone(() => takeAccessOf(statSync(join(out, name)), join(this.#folder, name)));
+    unlessGone(() => takeAccessOf(stats, this.#folder));
     // An empty output folder need not be moved aside. The final rename replaces it, and fails if it is no
     // longer empty.
     const [first] = entriesIn(out);

@@ -12,6 +12,7 @@ import { basename, dirname, join } from "node:path";
 import { FanfoldError, isPortableName } from "@fanfold/job";
 import {
   atOnce,
+  closeLike,
   entriesIn,
   garbageRemoval,
   isInStore,
@@ -88,10 +89,16 @@ export function prepareStaging(out: string, jobId: string): string {
   const known = stagingDirOf(out, jobId);
   const isInPlace = !existsSync(known) && isFixedInPlace(out);
   const staging = isInPlace ? join(out, `${insidePrefix}${jobId}`) : known;
-  makeFolders(join(staging, "attempts"));
+  makeFolders(staging);
   // Look the output up now, so that a name which is too long, or has characters that the file system refuses,
   // fails before the job runs.
-  targetStats(out);
+  const stats = targetStats(out);
+  try {
+    if (stats !== undefined) closeLike(stats, staging);
+  } catch (error) {
+    throw outputError(staging, error);
+  }
+  makeFolders(join(staging, "attempts"));
   return staging;
 }
 
