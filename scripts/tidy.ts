@@ -145,7 +145,7 @@ const floors: Readonly<Record<string, readonly string[]>> = {
     "group",
     "segment",
   ],
-  reuse: ["tasks", "tracking", "journals", "cache"],
+  reuse: ["tasks", "journals", "tracking", "cache"],
   scheduler: ["leader", "health", "view", "attempts", "messages", "table"],
   coordinator: ["admin", "clients", "schedules", "view", "workers", "log", "bundles", "peers", "disk"],
   paxos: ["leadership", "recovery", "log", "protocol"],

@@ -124,19 +124,6 @@ it("on a cluster, stops a submitted job, its resume and a schedule, and names a 
   expect([sent.exitCode, sent.stderr]).toEqual([0, expect.not.stringContaining("VARIABLE_")]);
 });
 
-it("stops at cached results of other code", { tags: "breadth" }, async () => {
-  const cached = (result: string, version: number) =>
-    writeJob(`from([1]).mapAsync("call", async (n) => ${result}, { cache: { version: "${version}" } })`);
-  const strict = () => run("--force", "--fail-on-warnings", "--cache-dir", at("cache"));
-  cached("n + 1", 1);
-  expect((await strict()).exitCode).toBe(0);
-  cached("n + 2", 1);
-  expect((await strict()).stderr).toMatch(/DOUBTFUL_RESULT: .*RESULT_STALE/);
-  cached("n + 2", 2);
-  await strict();
-  expect(outputLines(at("out/result"))).toEqual(["3"]);
-});
-
 it("gives advice on an output named like another format, and on a misspelled setting", async () => {
   writeJob("from([1])");
   const env = { FANFOLD_MEMROY: "1G" };

@@ -13,7 +13,14 @@ export type { AttemptProgress, AttemptSettings, ContextField } from "./attempt-s
 export { targetOf } from "./calls/bound-function.js";
 export { ownLedger } from "./calls/call-gate.js";
 export { cacheFolderOf, prefixOf } from "./calls/call-keys.js";
-export type { CallPorts, JournalFolder, Journals, JournalWriter, StoredJournal } from "./calls/call-ports.js";
+export type {
+  CallPorts,
+  Fingerprint,
+  JournalFolder,
+  Journals,
+  JournalWriter,
+  StoredJournal,
+} from "./calls/call-ports.js";
 export {
   type Entry,
   entriesOf,

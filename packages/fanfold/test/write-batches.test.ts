@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers/promises";
 import { definePipeline, from, jsonLines, saveAll } from "fanfold";
 import { testJob } from "fanfold/testing";
 import { expect, it, vi } from "vitest";
@@ -29,18 +30,16 @@ it.each([{}, { rateLimit: { limit: 1_000, per: "1s" as const } }])(
   },
 );
 
-it("warns if a batch that has timed out is written after a later one", async () => {
+it("fails if a batch that has timed out is written after a later one", async () => {
   let finish: ((value: unknown) => void) | undefined;
   const write = ([n]: number[]): unknown =>
     finish === undefined
       ? new Promise((resolve) => {
           finish = resolve;
         })
-      : n === 2 && finish(n);
+      : n === 2 && setImmediate(finish(n));
   const chain = from([1, 2]).writeBatches("save", write, { size: 1, timeout: "10ms" });
-  expect((await chain.run({ onWarning: () => undefined })).warnings).toEqual([
-    expect.stringContaining("after its timeout"),
-  ]);
+  await expect(chain.run()).rejects.toThrow("after its timeout");
 });
 
 it("a refused row fails the run, or is skipped", async () => {

@@ -1,7 +1,7 @@
 export { adviceOn } from "./advice.js";
 export { stepsOfPipeline } from "./builder/builder.js";
 export { mapperBehind, promiseRefused } from "./builder/job-pairs.js";
-export { bundleParts } from "./bundle-parts.js";
+export { bundleParts, ownModules } from "./bundle-parts.js";
 export { withoutSite } from "./call-site.js";
 export {
   Chain,
@@ -46,6 +46,7 @@ export { importsIn } from "./imports-in.js";
 export { fieldAdvice } from "./missing-fields.js";
 export { fieldsWithConstants, needsIdentity } from "./needs-identity.js";
 export { type OuterNames, outerNamesIn, outerNamesOf } from "./outer-names.js";
+export { type OuterPath, type OuterUses, outerUsesOf } from "./outer-uses.js";
 export { isPersisted, nameOf, type PipelineSteps, type Step, type StepOutput } from "./pipeline-steps.js";
 export { planOf } from "./plan-of.js";
 export { planWarnings } from "./plan-warnings.js";

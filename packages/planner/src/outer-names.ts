@@ -2,7 +2,8 @@
  * Finds the variables that a function or a class captures from enclosing scopes. The result may include extra
  * names, but never misses one.
  */
-import { parse, parseExpressionAt } from "acorn";
+import { parse } from "acorn";
+import { parsedFunction } from "./parsed-function.js";
 import {
   type AnyNode,
   assignedBy,
@@ -19,19 +20,9 @@ export interface OuterNames {
   readonly usesSuper: boolean;
 }
 
-/**
- * The wrappers in which a function's text is parsed, because it may be an expression, a method of an object,
- * or a private method.
- */
-const frames: readonly (readonly [string, string])[] = [
-  ["", ""],
-  ["{", "}"],
-  ["class{", "}"],
-];
-
 /** Returns `undefined` if the text is not JavaScript, or depends on more than variables: `eval`, `import()`, an outer `this`. */
 export function outerNamesOf(text: string): OuterNames | undefined {
-  const tree = parsed(text);
+  const tree = parsedFunction(text);
   if (tree === undefined || usesOuterReceiver(tree)) return undefined;
   const nodes = nodesOf(tree);
   if (nodes.some(({ type }) => type === "ImportExpression")) return undefined;
@@ -61,20 +52,6 @@ export function outerNamesIn(source: string): readonly (readonly [text: string, 
     const names = outerNamesOf(text);
     return names === undefined ? [] : [[text, names] as const];
   });
-}
-
-function parsed(text: string): AnyNode | undefined {
-  for (const [before, after] of frames) {
-    const whole = before + text + after;
-    try {
-      const tree = parseExpressionAt(whole, 0, { ecmaVersion: "latest", checkPrivateFields: false });
-      if (tree.end === whole.length && (before !== "" || /(Function|Class)Expression$/.test(tree.type)))
-        return tree;
-    } catch {
-      // Try the next wrapper.
-    }
-  }
-  return undefined;
 }
 
 /** Whether an arrow function uses the `this` or `arguments` of its enclosing function. */

@@ -1,6 +1,5 @@
 /** The meaning of a row's entry, for async steps with and without `pipelined()`. */
-import { type ErrorReport, FanfoldError, warnJob } from "@fanfold/job";
-import type { StepOf } from "@fanfold/planner";
+import { type ErrorReport, FanfoldError } from "@fanfold/job";
 import type { Entry } from "./journal-format.js";
 
 /** When a row has failed, calls in progress get this long to end, because the user has already paid for them. */
@@ -17,11 +16,4 @@ export function errorOfCall(report: ErrorReport, cause: unknown): FanfoldError {
   return cause === undefined
     ? FanfoldError.fromReport(report)
     : new FanfoldError(code, message, { details, cause });
-}
-
-export function warnOfOtherCode({ name, policy }: StepOf<"mapAsync">): void {
-  warnJob({
-    code: "RESULT_STALE",
-    text: `The function of "${name}", or a parameter that it uses, has changed, but its cache version is still ${JSON.stringify(policy.version)}. Results of the earlier function were used. Change the version to compute them again.`,
-  });
 }

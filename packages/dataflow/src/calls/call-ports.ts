@@ -48,6 +48,15 @@ export interface Journals {
   temporary(name: string): JournalFolder;
   /** Returns a folder of the cache; `undefined` if the job has no cache. */
   cached(name: string): JournalFolder | undefined;
+  /** Identifies a step's functions with the values that they read. Without it, only their source counts. */
+  fingerprintOf?(functions: readonly unknown[]): Promise<Fingerprint | undefined>;
+}
+
+export interface Fingerprint {
+  /** Eight hex digits. */
+  readonly digest: string;
+  /** The values that it covers, such as `params.model`. */
+  readonly names: readonly string[];
 }
 
 export interface StoredJournal {

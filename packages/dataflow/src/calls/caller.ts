@@ -8,7 +8,6 @@ import {
   isErrorObject,
   isTransientError,
   missingModuleAdvice,
-  warnJob,
 } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
 import { decodeValue, encodeValue } from "@fanfold/records";
@@ -368,10 +367,9 @@ export class Caller<Row extends CallRow> {
   /** Only a call that has timed out, and has ignored its signal, can succeed after a later one has begun. */
   #checkOrder(call: Call<Row>): void {
     if (this.#parts.keepsOrder && this.#latest !== call)
-      warnJob({
-        code: "STORED_ROWS_LOST",
-        text: `A batch of "${this.#step.name}" was written after its timeout, and may have overwritten later rows. Pass the context's signal to the client, or raise the timeout.`,
-      });
+      this.#refuse(
+        "a batch was written after its timeout, and may have overwritten later rows. Pass the context's signal to the client, or raise the timeout, and run again",
+      );
   }
 
   /** Ends a row whose calls have failed for good. `onError` may give it a result. */

@@ -84,7 +84,7 @@ export async function* entriesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenera
 /** The fields that are encoded in a journal's file name. File names sort by age. */
 export interface JournalName extends KeyRange {
   readonly createdMs: number;
-  /** The digest of the side values. The next three fields are digests of the function, the job's id and the attempt's name. */
+  /** The digest of the side values. The next three fields are digests of the code (`cached-code.ts`), the job's id and the attempt's name. */
   readonly sides: string;
   readonly code: string;
   readonly job: string;

@@ -2,7 +2,7 @@
  * The cached results of a pipelined step, which asks for keys in any order, and adds its own results as it goes.
  *
  * They are copied into a hash table with chaining. Only its buckets are in memory, so that does not grow with the cache. A record
- * in the file has the position of the one before it in its bucket, the length of its result, whether that is of the same code, its key and its result.
+ * in the file has the position of the one before it in its bucket, the length of its result, its key and its result.
  */
 
 import type { StepOf } from "@fanfold/planner";
@@ -10,10 +10,9 @@ import { keyBytes, prefixOf } from "./call-keys.js";
 import type { Entry } from "./journal-format.js";
 import { earlierKeyOf } from "./row-keys.js";
 import { ScratchFile } from "./scratch-file.js";
-import type { Origin } from "./task-journal.js";
 
 const buckets: number = 2 ** 20;
-const [lengthAt, codeAt, keyAt] = [8, 12, 13];
+const [lengthAt, keyAt] = [8, 12];
 const headBytes: number = keyAt + keyBytes;
 
 export class KeyedResults {
@@ -25,13 +24,12 @@ export class KeyedResults {
     this.#file = new ScratchFile(workDir);
   }
 
-  add(entries: readonly Entry[], isOwnCode: boolean): void {
+  add(entries: readonly Entry[]): void {
     let at = this.#file.bytes;
     const parts = entries.flatMap(({ key, result }) => {
       const [head, bucket] = [Buffer.allocUnsafe(headBytes), prefixOf(key) % buckets];
       head.writeDoubleLE(this.#newest[bucket]!);
       head.writeUInt32LE(result.length, lengthAt);
-      head[codeAt] = Number(isOwnCode);
       head.write(key, keyAt, "hex");
       this.#newest[bucket] = at + 1;
       at += headBytes + result.length;
@@ -41,7 +39,7 @@ export class KeyedResults {
   }
 
   /** Returns the first result that was added for a key. */
-  find(key: string): (Entry & Pick<Origin, "isOwnCode">) | undefined {
+  find(key: string): Entry | undefined {
     let found: { readonly head: Buffer; readonly at: number } | undefined;
     for (let at = this.#newest[prefixOf(key) % buckets]! - 1; at >= 0;) {
       const head = this.#file.read(at, headBytes);
@@ -50,7 +48,7 @@ export class KeyedResults {
     }
     if (found === undefined) return undefined;
     const result = this.#file.read(found.at + headBytes, found.head.readUInt32LE(lengthAt));
-    return { key, result, isOwnCode: found.head[codeAt] === 1 };
+    return { key, result };
   }
 
   findEarlier(

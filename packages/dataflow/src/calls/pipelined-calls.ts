@@ -10,7 +10,7 @@ import type { SideValues, StepOf } from "@fanfold/planner";
 import { decodeValue } from "@fanfold/records";
 import { ownLedger } from "./call-gate.js";
 import { digestOfCode, digestOfSides, keyOfCopy, rangeOfPartition } from "./call-keys.js";
-import { drainMs, errorOfCall, isAnswered, warnOfOtherCode } from "./call-outcomes.js";
+import { drainMs, errorOfCall, isAnswered } from "./call-outcomes.js";
 import type { Caller, CallRow, Settled } from "./caller.js";
 import type { Demand, Flow, FlowNode } from "./flow.js";
 import { KeyedResults } from "./keyed-results.js";
@@ -71,7 +71,6 @@ export class PipelinedCalls implements FlowNode {
   #batchDueMs: number = Number.POSITIVE_INFINITY;
   /** Set once the step has stopped: until when it waits for its calls. */
   #drainEndsMs: number | undefined;
-  #hasWarned = false;
   readonly #closing = new AbortController();
 
   constructor(parts: PipelinedStep, flow: Flow) {
@@ -176,11 +175,8 @@ export class PipelinedCalls implements FlowNode {
     const stored = row.sharing
       ? undefined
       : (cache?.results.find(key) ?? cache?.results.findEarlier(this.#parts.step, row));
-    if (stored !== undefined) {
-      row.outcome = { row, entry: stored };
-      if (!stored.isOwnCode && !this.#hasWarned) warnOfOtherCode(this.#parts.step);
-      this.#hasWarned ||= !stored.isOwnCode;
-    } else if (row.sharing === undefined) {
+    if (stored !== undefined) row.outcome = { row, entry: stored };
+    else if (row.sharing === undefined) {
       if (this.#caller === undefined) return false;
       this.#call(row, this.#caller);
     }
@@ -245,7 +241,7 @@ export class PipelinedCalls implements FlowNode {
     this.#cache.calling.delete(row.key);
     if (entry.note?.error !== undefined) return;
     this.#cache.journal.append(entry);
-    this.#cache.results.add([entry], true);
+    this.#cache.results.add([entry]);
   }
 
   #deliver(): void {
@@ -293,9 +289,9 @@ export class PipelinedCalls implements FlowNode {
       used: UsedKeys.of({ step, range, workDir, jobName }, ports),
       calling: new Map(),
     };
-    for await (const { entries, isOwnCode } of journal.stored()) {
+    for await (const { entries } of journal.stored()) {
       this.#closing.signal.throwIfAborted();
-      results.add(entries, isOwnCode);
+      results.add(entries);
       await setImmediate();
     }
   }

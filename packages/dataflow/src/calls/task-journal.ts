@@ -5,8 +5,17 @@
  * reports success, it saves the list of the journals and lengths that it used. If its output is lost, the next attempt reads that list, and
  * so gives the same output even if the function's answers vary.
  */
+
 import { randomBytes } from "node:crypto";
 import type { StepOf } from "@fanfold/planner";
+import {
+  codeName,
+  hasFingerprint,
+  isConfirmed,
+  isOfCode,
+  otherCodeError,
+  type StepCode,
+} from "./cached-code.js";
 import {
   type CodeDigest,
   cacheFolderOf,
@@ -36,7 +45,11 @@ export interface TaskJournalOptions {
 /** The origin of a stored entry. */
 export interface Origin {
   readonly isOwnJob: boolean;
-  readonly isOwnCode: boolean;
+}
+
+interface Label {
+  /** Stands for the fingerprint of the journals whose names have none. */
+  readonly fingerprint?: string;
 }
 
 interface UsedJournal extends StoredJournal {
@@ -59,6 +72,7 @@ export class TaskJournal {
   readonly #job: string;
   readonly #attempt: string;
   #used: readonly UsedJournal[] = [];
+  #code: StepCode;
   #lacksLabel = false;
   #labelling: Promise<void> | undefined;
   #own: { readonly name: string; readonly writer: JournalWriter; bytes: number } | undefined;
@@ -72,6 +86,7 @@ export class TaskJournal {
     const cached = version === undefined ? undefined : journals.cached(cacheFolderOf(name, version));
     this.#options = options;
     this.#journals = journals;
+    this.#code = { ...options.code, fingerprint: undefined };
     // If the step has no version, name the folder by the function's digest. Otherwise a resumed job with a
     // changed function would reuse the old results.
     this.#temporary = journals.temporary(cacheFolderOf(name, version ?? options.code.released));
@@ -80,25 +95,22 @@ export class TaskJournal {
     this.#attempt = digestOf(journals.series ?? randomBytes(8)).slice(0, 8);
   }
 
-  /** Yields the stored entries in the task's range of keys. Those that take precedence come first. */
+  /**
+   * Yields the stored entries in the task's range of keys. Those that take precedence come first. Call it before `append`.
+   *
+   * @throws `DOUBTFUL_RESULT` if the cache has results of other code
+   */
   async *stored(): AsyncGenerator<Origin & { readonly entries: readonly Entry[] }> {
-    const { range, code } = this.#options;
+    const { range } = this.#options;
     const listed = await this.#folder.list();
-    const label = listed.find(({ name }) => name === labelName);
-    this.#lacksLabel =
-      this.#folder !== this.#temporary &&
-      (label === undefined || (await readJson(this.#folder, label)) === undefined);
+    if (this.#folder !== this.#temporary) await this.#checkCode(listed);
     const relevant = listed.filter(({ name }) => this.#isRelevant(name)).sort(byName);
     // The rows that this attempt has given up in an earlier process are not called again.
     this.#used =
       (await this.#usedByWinner()) ??
       relevant.map((journal) => (this.#isOwn(journal.name) ? { ...journal, hasWon: true } : journal));
     for (const journal of this.#used) {
-      const name = parseJournalName(journal.name)!;
-      const origin = {
-        isOwnJob: name.job === this.#job,
-        isOwnCode: name.code === code.current || name.code === code.released,
-      };
+      const isOwnJob = parseJournalName(journal.name)!.job === this.#job;
       for await (const all of entriesOf(this.#folder.read(journal))) {
         const entries = all.filter(({ key, note }) => {
           const prefix = prefixOf(key);
@@ -106,9 +118,49 @@ export class TaskJournal {
             prefix >= range.first && prefix <= range.last && (note?.error === undefined || journal.hasWon)
           );
         });
-        yield { ...origin, entries };
+        yield { isOwnJob, entries };
       }
     }
+  }
+
+  /** Looks at the journals of all ranges, so that every task stops before its first call. */
+  async #checkCode(listed: readonly StoredJournal[]): Promise<void> {
+    const { step, sides, code } = this.#options;
+    const { run, policy } = step;
+    this.#code = {
+      ...code,
+      fingerprint: await this.#journals.fingerprintOf?.([run, policy.open, policy.key]),
+    };
+    const file = listed.find(({ name }) => name === labelName);
+    const label = file && (await readJson<Label>(this.#folder, file));
+    this.#lacksLabel = label === undefined;
+    if (isConfirmed(step, this.#code)) return;
+    let isAdopted = false;
+    for (const journal of listed) {
+      const name = parseJournalName(journal.name);
+      if (name?.sides !== sides) continue;
+      const facts = { labelled: label?.fingerprint, isOwnJob: name.job === this.#job };
+      if (isOfCode(name, this.#code, facts)) isAdopted ||= !hasFingerprint(name);
+      else if (await this.#hasResults(journal)) throw otherCodeError(step, this.#code);
+    }
+    const fingerprint = this.#code.fingerprint?.digest;
+    if (isAdopted && label?.fingerprint === undefined && fingerprint !== undefined)
+      await this.#label({ fingerprint });
+  }
+
+  async #hasResults(journal: StoredJournal): Promise<boolean> {
+    for await (const entries of entriesOf(this.#folder.read(journal)))
+      if (entries.some(({ note }) => note?.error === undefined)) return true;
+    return false;
+  }
+
+  /** Ignores a failure, because a cache may be read-only. If results cannot be written, the journal reports that. */
+  #label(facts: Pick<Label, "fingerprint"> = {}): Promise<void> {
+    const { name, policy } = this.#options.step;
+    this.#lacksLabel = false;
+    return save(this.#folder, labelName, { step: name, version: policy.version, ...facts }).catch(
+      () => undefined,
+    );
   }
 
   ofAllKeys(): TaskJournal {
@@ -161,19 +213,16 @@ export class TaskJournal {
   }
 
   #create(): { readonly name: string; readonly writer: JournalWriter; bytes: number } {
-    const { step, range, sides, code } = this.#options;
+    const { range, sides } = this.#options;
     const name = formatJournalName({
       createdMs: Date.now(),
       sides,
       ...range,
-      code: code.current,
+      code: codeName(this.#code),
       job: this.#job,
       attempt: this.#attempt,
     });
-    const label = { step: step.name, version: step.policy.version };
-    // Ignore a failure to save the label, which only informs people. If the folder cannot be written, the
-    // journal reports that.
-    if (this.#lacksLabel) this.#labelling = save(this.#folder, labelName, label).catch(() => undefined);
+    if (this.#lacksLabel) this.#labelling = this.#label();
     return { name, writer: this.#folder.create(name), bytes: 0 };
   }
 

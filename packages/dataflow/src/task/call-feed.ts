@@ -10,7 +10,7 @@ import { decodeValueAt, progressIntervalMs } from "@fanfold/records";
 import { Alarm } from "../calls/alarm.js";
 import { ownLedger } from "../calls/call-gate.js";
 import { digestOfCode, digestOfSides, keyOfCopy, prefixOf } from "../calls/call-keys.js";
-import { drainMs, errorOfCall, isAnswered, warnOfOtherCode } from "../calls/call-outcomes.js";
+import { drainMs, errorOfCall, isAnswered } from "../calls/call-outcomes.js";
 import type { CallPorts } from "../calls/call-ports.js";
 import { type Caller, type CallRow, rowText, type Settled, sortedBatches } from "../calls/caller.js";
 import type { Entry } from "../calls/journal-format.js";
@@ -18,7 +18,7 @@ import { KeyedResults } from "../calls/keyed-results.js";
 import { asUser, openCaller } from "../calls/open-caller.js";
 import { Resources } from "../calls/resources.js";
 import { earlierKeyOf } from "../calls/row-keys.js";
-import { type Origin, TaskJournal } from "../calls/task-journal.js";
+import { TaskJournal } from "../calls/task-journal.js";
 import { twinOutcome } from "../calls/twin-outcome.js";
 import { UsedKeys } from "../calls/used-keys.js";
 import { GroupStream } from "../group/group-stream.js";
@@ -89,7 +89,6 @@ export class CallFeed extends PartitionFeed {
   readonly #waiting = { rows: 0, bytes: 0 };
   readonly #counts = { read: 0, done: 0, called: 0, cached: 0 };
   #failure: FanfoldError | undefined;
-  #hasWarned = false;
   /** The key of the current group of equal rows, and how many of them have got a call of their own. */
   #group = { key: "", copies: 0 };
   #used: UsedKeys | undefined;
@@ -259,9 +258,10 @@ export class CallFeed extends PartitionFeed {
     this.#used?.add(key);
     const stored = this.#stored?.find(key);
     const row: Row = { key, bytes, positions: [], outcome: stored, isCalled: stored?.isOwnJob ?? true };
-    if (stored !== undefined) this.#reuse(stored);
-    else if (this.#ports.ifMissing === "fail") throw this.#notStored(row);
-    else if (this.#ports.ifMissing === undefined) {
+    if (stored?.isOwnJob) this.#count(stored);
+    if (stored !== undefined) return row;
+    if (this.#ports.ifMissing === "fail") throw this.#notStored(row);
+    if (this.#ports.ifMissing === undefined) {
       this.#waiting.rows += 1;
       this.#waiting.bytes += rowBytes + bytes.length;
       if (this.#caller === undefined) this.#first = row;
@@ -274,11 +274,8 @@ export class CallFeed extends PartitionFeed {
   async #openEarlier({ key, bytes }: Row): Promise<void> {
     if (this.#earlier || !this.#journal || (earlierKeyOf(this.#calls.step, bytes) ?? key) === key) return;
     this.#earlier = new KeyedResults(this.options.workDir);
-    for await (const { entries, isOwnCode } of this.#journal.ofAllKeys().stored()) {
-      this.#earlier.add(
-        entries.filter(({ note }) => note?.error === undefined),
-        isOwnCode,
-      );
+    for await (const { entries } of this.#journal.ofAllKeys().stored()) {
+      this.#earlier.add(entries.filter(({ note }) => note?.error === undefined));
       await this.attempt.pace.rest();
     }
   }
@@ -288,16 +285,8 @@ export class CallFeed extends PartitionFeed {
     const found = this.#earlier?.findEarlier(this.#calls.step, row);
     if (found === undefined) return false;
     row.isCalled = false;
-    this.#reuse({ ...found, isOwnJob: false });
     this.#settle({ row, entry: { key: row.key, result: found.result } });
     return true;
-  }
-
-  #reuse(stored: Entry & Origin): void {
-    if (stored.isOwnJob) this.#count(stored);
-    if (stored.isOwnCode || this.#hasWarned) return;
-    this.#hasWarned = true;
-    warnOfOtherCode(this.#calls.step);
   }
 
   #settle({ row, entry, thrown, cause }: Settled<Row>): void {

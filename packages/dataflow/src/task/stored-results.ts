@@ -13,7 +13,7 @@ import { addWorkFolder } from "../segment/work-area.js";
 import { Collector } from "../shuffle/collector.js";
 import { ShuffledSide, type ShuffledSideOptions } from "./shuffled-side.js";
 
-type Sorted = readonly [isOwnJob: boolean, isOwnCode: boolean, result: Uint8Array, note: Note | undefined];
+type Sorted = readonly [isOwnJob: boolean, result: Uint8Array, note: Note | undefined];
 
 export class StoredResults {
   readonly #side: ShuffledSide;
@@ -34,10 +34,10 @@ export class StoredResults {
     const own = { ...options, shuffle: {}, workDir: join(options.workDir, "stored") };
     let collector: Collector | undefined;
     try {
-      for await (const { entries, isOwnJob, isOwnCode } of journal.stored()) {
+      for await (const { entries, isOwnJob } of journal.stored()) {
         if (collector === undefined) addWorkFolder(own.workDir);
         collector ??= new Collector({ ...own, partitions: 1, boundaries: undefined, compression: "none" });
-        for (const { key, result, note } of entries) collector.emit(key, [isOwnJob, isOwnCode, result, note]);
+        for (const { key, result, note } of entries) collector.emit(key, [isOwnJob, result, note]);
         await options.pace.restWhenDue();
       }
       if (collector === undefined) return undefined;
@@ -57,8 +57,8 @@ export class StoredResults {
       this.#key = groups.nextGroup() ? (groups.keyOfGroup() as string) : undefined;
     if (this.#key !== key) return undefined;
     const { bytes, valueStart, valueEnd } = groups.view;
-    const [isOwnJob, isOwnCode, result, note] = decodeValueAt(bytes, valueStart, valueEnd) as Sorted;
-    return { key, result, note, isOwnJob, isOwnCode };
+    const [isOwnJob, result, note] = decodeValueAt(bytes, valueStart, valueEnd) as Sorted;
+    return { key, result, note, isOwnJob };
   }
 
   close(): void {

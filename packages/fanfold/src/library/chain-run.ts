@@ -334,7 +334,8 @@ export class ChainRun {
     area.makeFolder(dir);
     const cacheDir = cacheDirOf(options.cacheDir, this.#keptOut);
     const attempt = formatAttemptId(this.#attemptOf(stage));
-    return { journals: journalsAt({ jobId: this.#jobId, attempt, out: null, localDir: dir, cacheDir }) };
+    const places = { out: null, localDir: dir, cacheDir, cacheFollows: this.#keptOut };
+    return { journals: journalsAt({ jobId: this.#jobId, attempt, ...places }) };
   }
 
   async #keepOutputs(stage: Stage, { outputs }: TaskOutcome, out: string): Promise<void> {

@@ -48,19 +48,20 @@ export interface AsyncOptions<T, R = undefined, S = Readonly<Record<never, never
   /**
    * Keeps the results for later jobs. Change `version` when the function's results should change. `key` returns the part
    * of a row that decides its result; rows with equal keys share one result. Default: the whole row.
-   * The cache does not see the variables that the function captures.
+   * If the function or a value that it reads has changed, the run stops. To keep the results, set `confirmed` to the text in that
+   * error; `true` accepts every change.
    */
   readonly cache?:
-    | { readonly version: string; readonly key?: (row: T) => unknown }
+    | { readonly version: string; readonly key?: (row: T) => unknown; readonly confirmed?: string | true }
     // biome-ignore lint/suspicious/noExplicitAny: programs of 0.3.0 read `version` as a string that is always there
-    | { readonly version?: any; readonly key: (row: T) => unknown };
+    | { readonly version?: any; readonly key: (row: T) => unknown; readonly confirmed?: string | true };
   /** Values of earlier steps, for `context.side`. */
   readonly side?: S;
 }
 
 /** Checks the `version` of a cache with a `key`, which `AsyncOptions` cannot. */
 export interface TextVersion {
-  readonly cache?: { readonly version?: string; readonly key?: unknown };
+  readonly cache?: { readonly version?: string; readonly key?: unknown; readonly confirmed?: unknown };
 }
 
 /** How `mapBatches` calls its function. */

@@ -80,15 +80,25 @@ function optionalFunction(name: string, value: unknown): ((given: unknown) => un
   throw new StepMistake(`${name} must be a function, not ${shown(value)}`);
 }
 
-function cacheOf(cache: unknown): Pick<CallPolicy, "version" | "key"> {
-  const given = fieldsOf<{ version: string; key: unknown }>("cache", cache, { version: [], key: ["keyBy"] });
+function cacheOf(cache: unknown): Pick<CallPolicy, "version" | "key" | "confirmed"> {
+  const given = fieldsOf<{ version: string; key: unknown; confirmed: unknown }>("cache", cache, {
+    version: [],
+    key: ["keyBy"],
+    confirmed: ["confirm"],
+  });
+  const { confirmed = false } = given;
+  if (typeof confirmed !== "string" && typeof confirmed !== "boolean")
+    throw new StepMistake(
+      `cache.confirmed must be the text that an error has shown, or true, not ${shown(confirmed)}`,
+    );
   if (typeof given.key === "string")
     throw new StepMistake(
       'cache.key must be a function, as in (row) => row.text; to name the results, use cache: { version: "1" }',
     );
   const key = optionalFunction("cache.key", given.key);
   const { version = key && "" } = given;
-  if (typeof version === "string" && version.length <= versionCharsMax) return { version, key };
+  if (typeof version === "string" && version.length <= versionCharsMax)
+    return { version, key, ...(confirmed && { confirmed }) };
   throw new StepMistake(
     `cache.version must be a string of up to ${versionCharsMax} characters, as in cache: { version: "1" }`,
   );

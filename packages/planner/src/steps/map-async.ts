@@ -19,6 +19,8 @@ export interface CallPolicy extends CallLimits {
   readonly open: ((context: { readonly log: JobLog }) => unknown) | undefined;
   /** The version under which results are cached; undefined if they are not cached. */
   readonly version: string | undefined;
+  /** The fingerprint of the code that may use results of other code, or `true` for any. */
+  readonly confirmed?: string | true;
   /** Returns the part of a row that identifies its result. Default: the whole row. */
   readonly key: ((row: unknown) => unknown) | undefined;
 }

@@ -62,11 +62,15 @@ const spare = { share: 0.05, bytesMax: 1024 ** 3 } as const;
 const ownName =
   /^(?:entries\/[\da-f]{64}(?:\.[\w.-]+)?|runs\/[\w.-]+\/(?:succeeded|(?:started|task)\.[\w.-]+))$/;
 
+export function taskFolderOf(jobName: string): string {
+  return `${tasksFolder}/${jobName}`;
+}
+
 export class TaskCache {
   readonly #location: string;
 
   constructor(cacheDir: string, jobName: string) {
-    this.#location = `${cacheDir.replace(/\/$/, "")}/${tasksFolder}/${jobName}`;
+    this.#location = `${cacheDir.replace(/\/$/, "")}/${taskFolderOf(jobName)}`;
   }
 
   /**

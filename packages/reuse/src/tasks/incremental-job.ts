@@ -12,7 +12,8 @@ import type { Warning } from "@fanfold/job";
 import type { RecordSource } from "@fanfold/records";
 import { ranMetric, reusedMetric } from "@fanfold/scheduler";
 import { uninterrupted } from "@fanfold/stores";
-import { TaskCache } from "../cache/task-cache.js";
+import { TaskCache, taskFolderOf } from "../cache/task-cache.js";
+import { protectCache } from "../journals/journal-places.js";
 import { observeWith } from "../tracking/access-watch.js";
 import type { Observations } from "../tracking/observations.js";
 import { valueOfVariable } from "../tracking/variables.js";
@@ -69,6 +70,8 @@ export interface JobIdentity {
   readonly jobId: string;
   readonly bundle: string;
   readonly cacheDir: string;
+  /** The job's output, whose access rights the cache follows. */
+  readonly out?: string | null | undefined;
 }
 
 export class IncrementalJob {
@@ -108,9 +111,11 @@ export class IncrementalJob {
 
   async run(given: RunnableTask): Promise<TaskOutcome> {
     const task = { ...given, onChunk: paceOf(given) };
-    this.#started ??= this.#write("note", () =>
-      this.#cache.noteStart(this.#identity.jobId, task.inputs.partitions),
-    );
+    this.#started ??= this.#write("note", () => {
+      const { jobId, cacheDir, out } = this.#identity;
+      protectCache(cacheDir, taskFolderOf(this.observed.code.compiled.name), out);
+      return this.#cache.noteStart(jobId, task.inputs.partitions);
+    });
     const parts = partsOf(this.observed, task);
     const { outcome, reuse } =
       parts.length === 0

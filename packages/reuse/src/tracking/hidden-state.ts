@@ -23,6 +23,7 @@ export class HiddenState {
   /** An object through which values are passed to the inspector and back. */
   readonly #box: { value?: unknown } = {};
   readonly #boxId: string;
+  #urls: Map<string, string> | undefined;
 
   /**
    * Opens an inspector session. Returns `undefined` if the runtime has no inspector or does not show scopes
@@ -68,6 +69,26 @@ export class HiddenState {
   nonIndexKeysOf(value: object): readonly (string | symbol)[] {
     const named = this.#propertiesOf(value).result.filter(({ symbol }) => symbol === undefined);
     return [...named.map(({ name }) => name), ...Object.getOwnPropertySymbols(value)];
+  }
+
+  /** Returns the id of the script that defines a function; `undefined` for a native one. */
+  scriptOf(f: object): string | undefined {
+    const location = this.#propertiesOf(f).internalProperties?.find(
+      ({ name }) => name === "[[FunctionLocation]]",
+    );
+    return (location?.value?.value as { readonly scriptId: string } | undefined)?.scriptId;
+  }
+
+  script(scriptId: string): { readonly url: string; readonly source: string } {
+    if (this.#urls === undefined) {
+      const urls = new Map<string, string>();
+      this.#session.on("Debugger.scriptParsed", ({ params }) => urls.set(params.scriptId, params.url));
+      // The debugger reports all loaded scripts before it answers.
+      this.#post("Debugger.enable", {});
+      this.#urls = urls;
+    }
+    const { scriptSource } = this.#post<{ scriptSource: string }>("Debugger.getScriptSource", { scriptId });
+    return { url: this.#urls.get(scriptId) ?? "", source: scriptSource };
   }
 
   close(): void {

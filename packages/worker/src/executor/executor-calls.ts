@@ -2,6 +2,7 @@
  * Provides the tasks of async steps (`mapAsync`, `mapBatches`) in one executor with their result journals,
  * their share of the step's call limits, and the resources that `open` creates.
  */
+
 import { dirname } from "node:path";
 import { type CallPorts, Resources } from "@fanfold/dataflow";
 import type { CallLease } from "@fanfold/job";
@@ -9,6 +10,7 @@ import type { DaemonToExecutor, ExecutorToDaemon } from "@fanfold/protocol";
 import { journalsAt } from "@fanfold/reuse";
 import { type AttemptId, formatAttemptId, isSameAttempt } from "@fanfold/scheduler";
 import { jobStartOf } from "../job-start.js";
+import { useFilesOf } from "./brought-files.js";
 
 type Order<T> = Extract<DaemonToExecutor, { readonly type: T }>;
 
@@ -22,10 +24,12 @@ export class ExecutorCalls {
   }
 
   /** Returns the journal, leases and resources of a task; `undefined` if its stage has no async step. */
-  portsOf({ assignment, workDir }: Order<"run">): CallPorts | undefined {
+  portsOf({ assignment, workDir, bundlePath }: Order<"run">): CallPorts | undefined {
     const { attempt, options, pipeline, winner } = assignment;
     const out = pipeline?.jobOut ?? assignment.out;
     if (pipeline?.stage.makesCalls !== true) return undefined;
+    // The folder of a job's files differs between workers, so the fingerprint of a cached step must leave it out.
+    useFilesOf(bundlePath);
     const { jobId } = attempt;
     const resources = this.#resources.get(jobId) ?? new Resources();
     this.#resources.set(jobId, resources);

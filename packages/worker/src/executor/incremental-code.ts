@@ -1,12 +1,11 @@
 /** Loads jobs for incremental runs. Plain runs never load this file. */
 
-import { existsSync } from "node:fs";
 import { provideChains } from "@fanfold/dataflow";
 import { decodeValue } from "@fanfold/records";
-import { IncrementalJob, ObservedJob, useBroughtFiles } from "@fanfold/reuse";
+import { IncrementalJob, ObservedJob } from "@fanfold/reuse";
 import type { TaskAssignment } from "@fanfold/scheduler";
 import { jobStartOf } from "../job-start.js";
-import { rootDirOf } from "../sent/sent-list.js";
+import { useFilesOf } from "./brought-files.js";
 import { compiledHere } from "./compiled-here.js";
 import { loadDefinition, packagesOf, resolveParams } from "./load-job.js";
 
@@ -55,7 +54,8 @@ export async function incrementalJobOf(
     const fits = early !== undefined && early.code.compiled.digest === digest;
     return fits ? early : await observedJobOf(bundlePath, jobName, encoded, digest);
   };
-  const job = jobs.get(name) ?? new IncrementalJob(await load(), { jobId, bundle, cacheDir });
+  const out = assignment.pipeline?.jobOut ?? assignment.out;
+  const job = jobs.get(name) ?? new IncrementalJob(await load(), { jobId, bundle, cacheDir, out });
   jobs.delete(name);
   jobs.set(name, job);
   if (jobs.size > jobsMax) jobs.delete(jobs.keys().next().value!);
@@ -74,7 +74,7 @@ export function observedJobOf(
   digest?: string,
 ): Promise<ObservedJob> {
   loads += 1;
-  useBroughtFiles(existsSync(rootDirOf(bundlePath)) ? rootDirOf(bundlePath) : undefined);
+  useFilesOf(bundlePath);
   const query = `?load=${loads}`;
   // Before the globals are noted, so that it does not count as a change by the job.
   provideChains();
