@@ -80,6 +80,25 @@ describe.skipIf(!canTestPyiceberg()).each(places)("a table on %s", (place) => {
     expect(await ids()).toEqual([5]);
   });
 
+  it("refuses to lose most of a partition, or a table that has none", async () => {
+    const mode = "replace-partitions";
+    await save(rowsAt("2026-03-01", "a", 1, 2, 3, 4, 5));
+    const late = [...rowsAt("2026-03-01", "a", 6), ...rowsAt("2026-03-02", "a", 7)];
+    await expectFailure(save(late, { mode }), "OUTPUT_EXISTS", /at_day=2026-03-01\/shop=a .* has 5 rows/);
+    expect(await ids()).toEqual([1, 2, 3, 4, 5]);
+    await save(rowsAt("2026-03-01", "a", 1, 2, 3), { mode });
+    await save(late, { mode, maxDeleted: 1 });
+    expect(await ids()).toEqual([6, 7]);
+    table += "_flat";
+    await save(rowsAt("2026-03-01", "a", 1), { mode }, []);
+    await expectFailure(
+      save(rowsAt("2026-03-02", "a", 2), { mode }, []),
+      "OUTPUT_EXISTS",
+      "has no partitions",
+    );
+    expect(await ids()).toEqual([1]);
+  });
+
   it("is partitioned by its current columns after a renaming was undone", async () => {
     await save(rowsAt("2026-03-01", "a", 1));
     const [current, highest] = await python<number[]>(`changed = catalog.load_table(name)

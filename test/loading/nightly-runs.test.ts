@@ -84,7 +84,7 @@ describe("an update", () => {
   });
 
   it.runIf(hasPython(["deltalake", "pyarrow"], "the types of updated tables"))(
-    "keeps the types of Parquet and Arrow files, or warns",
+    "keeps the types of Parquet and Arrow files, or refuses",
     async () => {
       const project = new Project();
       const run = (source: string) =>
@@ -96,9 +96,10 @@ describe("an update", () => {
       const types = `import pyarrow.dataset as ds
 result = [str(type) for kind in ["parquet", "arrow"] for file in ds.dataset(f"{path}/{kind}", format=kind).get_fragments() for type in file.physical_schema.types]`;
       expect(await python(project.out, types)).toEqual(Array(4).fill(["int64", "string"]).flat());
-      expect(warningsOf(await run("rows.map(() => ({ fee: true }))"))).toContain(
+      await expect(run("rows.map(() => ({ fee: true }))")).rejects.toThrow(
         '"fee" as string in earlier files, but as boolean',
       );
+      expect(await python(project.out, types)).toHaveLength(8);
     },
   );
 });

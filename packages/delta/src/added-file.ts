@@ -27,6 +27,26 @@ export async function addedFile(
   forms?: readonly StoredForm[],
 ): Promise<AddAction> {
   const range = await wholeFile(`${root}/${name}`);
+  const input = await openRange(range);
+  try {
+    return {
+      path: encodedPath(name),
+      partitionValues: partitionValuesOf(name, partitions, forms),
+      size: range.fileBytes,
+      modificationTime: Math.floor(range.modifiedMs),
+      dataChange: true,
+      stats: statisticsOf(await openParquet(input.file, input.head)),
+    };
+  } finally {
+    input.close();
+  }
+}
+
+export function partitionValuesOf(
+  name: string,
+  partitions: readonly ColumnSpec[],
+  forms: readonly StoredForm[] | undefined,
+): AddAction["partitionValues"] {
   const texts = folderValues(name);
   const entryOf = ({ name, type }: ColumnSpec): [string, string | null] => {
     const [text, form] = [texts.get(name) ?? null, forms?.find((each) => each.name === name)];
@@ -36,19 +56,7 @@ export async function addedFile(
     // Add the zone to a timestamp, because Spark would otherwise read it as local time.
     return [key, `${text.replace(" ", "T")}Z`];
   };
-  const input = await openRange(range);
-  try {
-    return {
-      path: encodedPath(name),
-      partitionValues: Object.fromEntries(partitions.map(entryOf)),
-      size: range.fileBytes,
-      modificationTime: Math.floor(range.modifiedMs),
-      dataChange: true,
-      stats: statisticsOf(await openParquet(input.file, input.head)),
-    };
-  } finally {
-    input.close();
-  }
+  return Object.fromEntries(partitions.map(entryOf));
 }
 
 /**

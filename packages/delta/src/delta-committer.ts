@@ -41,6 +41,7 @@ import {
   siteOf,
   TableUpdate,
 } from "@fanfold/tables";
+import { partitionValuesOf } from "./added-file.js";
 import { formsOf } from "./column-fit.js";
 import { isTableAmong } from "./same-table.js";
 import { Snapshot } from "./snapshot.js";
@@ -178,7 +179,15 @@ class DeltaCommitter implements Committer {
         text: `${stray.name} is not part of the Delta table in ${request.out}, so a vacuum will delete it`,
       });
     const merged = await inParallel(open, 1, async ({ target, snapshot }) => {
-      target.checkPartition(listed.flatMap(({ name }) => (isOf(target, name) ? name : [])));
+      const own = listed.filter(({ name }) => isOf(target, name));
+      target.checkPartition(own.map(({ name }) => name));
+      await target.checkLosses(
+        snapshot,
+        own.map(({ name, records }) => ({
+          partitionValues: partitionValuesOf(name, target.partitions, target.forms),
+          rows: records,
+        })),
+      );
       const merge = await mergeOf(target, request);
       await merge?.check(snapshot);
       for (const warning of merge?.warnings ?? []) request.warn?.(warning);

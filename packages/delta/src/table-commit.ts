@@ -1,10 +1,12 @@
 /** A job's commit to one Delta table. */
+
 import { FanfoldError } from "@fanfold/job";
 import { type Files, filesAt, inParallel, type StagedFile } from "@fanfold/stores";
 import type { AfterStep, PublishRequest } from "@fanfold/tables";
 import { type AddAction, entryOf, logFolder, versionName } from "./actions.js";
 import { addedFile } from "./added-file.js";
 import { isCheckpointDue, writeCheckpoint } from "./checkpoint.js";
+import { rowsOf } from "./replaced-rows.js";
 import type { Snapshot } from "./snapshot.js";
 import type { TableMerge } from "./table-merge.js";
 import type { TableTarget } from "./table-target.js";
@@ -131,6 +133,10 @@ export class TableCommit {
     const { target, snapshot, request, merge } = this.#change;
     await target.check(snapshot);
     target.checkForms(snapshot);
+    await target.checkLosses(
+      snapshot,
+      this.#added.map((file) => ({ ...file, rows: rowsOf(file) })),
+    );
     const files = (await merge?.changeOf(snapshot)) ?? { added: this.#added, removed: [] };
     if (merge !== undefined) {
       await checkWrittenForms(target.root, target.forms, files.added);

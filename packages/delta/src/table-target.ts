@@ -22,20 +22,20 @@ import {
   counterOf,
   type Destination,
   formsIn,
+  limitsLosses,
   outsideError,
-  PartitionRows,
   type PublishRequest,
   tableRoot,
 } from "@fanfold/tables";
-import { type Action, type AddAction, type FileAction, removalOf } from "./actions.js";
+import { type Action, type AddAction, removalOf } from "./actions.js";
 import { withAddedFields } from "./added-columns.js";
 import { fitsType, formsOf } from "./column-fit.js";
 import { columnsOf, type LoggedField, loggedFieldOf, nullableParts, typeText } from "./delta-schema.js";
 import { lacksToWrite, mappingOf } from "./features.js";
 import { checkTableOwner, hasChangedSince } from "./own-table.js";
 import { PartitionFilter } from "./partition-filter.js";
-import { partitionValue } from "./partition-values.js";
 import { inUtc } from "./partition-zones.js";
+import { ReplacedPartitions, rowsOf, type WrittenFile } from "./replaced-rows.js";
 import type { Snapshot } from "./snapshot.js";
 import { transactionOf } from "./table-jobs.js";
 import { canCopy } from "./table-layout.js";
@@ -299,32 +299,21 @@ export class TableTarget {
     const { force, mode, warn } = this.#destination;
     if (mode === "append") return [];
     if (force) return [...snapshot.files.values()];
+    const reading = { timeZone: this.#options.timeZone, warn };
+    if (this.#stated === undefined) return new ReplacedPartitions(snapshot, reading).filesFor(added);
     const columns = columnsOf(snapshot).filter(({ isPartition }) => isPartition);
-    // Compare values rather than text, because programs format times and numbers differently.
-    const partitionOf = ({ partitionValues }: FileAction): string =>
-      JSON.stringify(
-        columns.map((column) =>
-          Array.from(partitionValue(column, partitionValues[column.stored]).values, String),
-        ),
-      );
-    const written = new Set(added.map(partitionOf));
-    const adjust = inUtc(snapshot, columns, { timeZone: this.#options.timeZone, warn });
-    const files = [...snapshot.files.values()];
-    if (this.#stated) return files.filter((file) => this.#stated!.hasFile(adjust(file), columns));
-    const [replaced, rows] = [
-      files.filter((file) => written.has(partitionOf(adjust(file)))),
-      new PartitionRows(),
-    ];
-    for (const [when, each] of [
-      ["after", added],
-      ["before", replaced],
-    ] as const)
-      for (const file of columns.length === 0 ? [] : each) {
-        const folder = columns.map(({ name, stored }) => `${name}=${file.partitionValues[stored]}`).join("/");
-        rows.add(partitionOf(when === "after" ? file : adjust(file)), folder, when, rowsOf(file));
-      }
-    for (const warning of rows.advice(this.root)) warn?.(warning);
-    return replaced;
+    const adjust = inUtc(snapshot, columns, reading);
+    return [...snapshot.files.values()].filter((file) => this.#stated!.hasFile(adjust(file), columns));
+  }
+
+  /** @throws `OUTPUT_EXISTS` if the job's files would replace far more rows than they have */
+  async checkLosses(snapshot: Snapshot, written: readonly WrittenFile[]): Promise<void> {
+    if (snapshot.version < 0 || this.#destination.force || !limitsLosses(this.#destination)) return;
+    const partitions = new ReplacedPartitions(snapshot, {
+      timeZone: this.#options.timeZone,
+      warn: undefined,
+    });
+    await partitions.checkLosses(written, this.#destination);
   }
 
   /** @throws `VALUE_UNSUPPORTED` if one of the job's files is outside the partition that it has stated */
@@ -371,12 +360,6 @@ export class TableTarget {
       details: { path: this.root },
     });
   }
-}
-
-/** Returns 0 for a file without statistics. */
-function rowsOf({ stats, deletionVector }: AddAction): number {
-  const [, count] = /"numRecords":\s*(\d+)/.exec(stats ?? "") ?? [];
-  return count === undefined ? 0 : Number(count) - Number(deletionVector?.cardinality ?? 0);
 }
 
 function problemOf(fields: readonly ColumnSpec[], partitions: readonly ColumnSpec[]): string | undefined {

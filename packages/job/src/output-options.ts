@@ -37,6 +37,8 @@ export interface OutputOptions {
   };
   /** With `replace-partitions`: the values of the partition that is replaced, by column. */
   readonly partition?: Readonly<Record<string, string>>;
+  /** With `replace-partitions` and without `partition`: the largest share of its rows that a partition may lose. */
+  readonly maxDeleted?: number;
   /** Set once the inputs are listed, if the job depends on the state of its outputs. */
   readonly basis?: Basis;
   /** Set for one task or sink, if the stages before it have skipped input. It is never stored. */
@@ -51,7 +53,7 @@ export interface OutputTable {
 
 /** Picks the output's options from a larger object. */
 export function outputOptionsOf(options: OutputOptions): OutputOptions {
-  const { force, mode, tables, loading, once, partition, basis } = options;
+  const { force, mode, tables, loading, once, partition, maxDeleted, basis } = options;
   return {
     force,
     ...(mode && { mode }),
@@ -59,6 +61,7 @@ export function outputOptionsOf(options: OutputOptions): OutputOptions {
     ...(loading && { loading }),
     ...(once && { once }),
     ...(partition && { partition }),
+    ...(maxDeleted !== undefined && { maxDeleted }),
     ...(basis && { basis }),
   };
 }
@@ -69,9 +72,10 @@ export function keyTakenWarning(place: string, key: string): Warning {
   return { code: "COMMIT_REPORT", text };
 }
 
-/** Whether the job's files go next to those of earlier jobs, and so need the job's id in their names. */
-export function isUpdate({ mode, tables }: OutputOptions): boolean {
-  return mode !== undefined || tables !== undefined;
+/** Whether the job may change an existing output. In a store, its files then go next to the old ones, with the job's id in their names. */
+export function isUpdate(options: OutputOptions & { readonly incremental?: boolean | undefined }): boolean {
+  const { force, incremental, mode, tables } = options;
+  return force || incremental === true || mode !== undefined || tables !== undefined;
 }
 
 /** Returns the warnings of a load without new files. It runs no task, so its checks cannot notice a feed that has stopped. */

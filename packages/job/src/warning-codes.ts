@@ -140,8 +140,8 @@ export const doubtCodes: Readonly<Record<DoubtCode, Explanation>> = {
     "Return its result, or delete it.",
   ],
   RESULT_STALE: [
-    "Results of earlier code are reused, although the code has changed.",
-    "Change the step's cache version, or resume with `--from`.",
+    "A resumed job keeps the results of earlier code, although the code has changed.",
+    "Resume with `--from`.",
   ],
   OPTION_IGNORED: [
     'An option or a setting is unknown or has no effect here, or an aggregator gets a surplus argument, as in `sum("amount", condition)`.',
@@ -156,8 +156,8 @@ export const doubtCodes: Readonly<Record<DoubtCode, Explanation>> = {
     "Declare the columns in the writer's option `fields`, or write the whole table again.",
   ],
   STORED_ROWS_LOST: [
-    "The write deletes or overwrites stored rows or values that it probably should keep.",
-    "Use the mode that the message names. If that is intended, ignore this code.",
+    "`--force` replaces a partitioned output on a disk, and the new one lacks some of its partitions.",
+    "To keep those, use `--mode replace-partitions`. If they should go, ignore this code.",
   ],
   OUTPUT_INCOMPLETE: [
     "An output keeps outdated rows, lacks rows of earlier loads, or cannot be written atomically.",

@@ -88,7 +88,7 @@ export { checkSingleFile, publishSingleFile, stageSingleFiles } from "./output/s
 export { removeAbandoned } from "./output/updates/abandoned-jobs.js";
 export { withEarlierForms } from "./output/updates/earlier-forms.js";
 export { currentLockWaits } from "./output/updates/output-lock.js";
-export { outsideError, PartitionRows } from "./output/updates/replaced-partitions.js";
+export { limitsLosses, outsideError, PartitionRows } from "./output/updates/replaced-partitions.js";
 export { TableUpdate } from "./output/updates/table-update.js";
 export { firstRows } from "./survey/first-rows.js";
 export { guessReader, type SkipLimits } from "./survey/guess-reader.js";

@@ -47,7 +47,7 @@ export interface DelayingPlace {
   isBreadth?(scenario: Scenario): boolean;
 }
 
-type Mode = "append" | "replace-partitions" | "force";
+type Mode = "append" | "replace-partitions" | "force" | "force with the same names";
 
 interface Scenario {
   readonly slow: Mode;
@@ -58,12 +58,18 @@ interface Scenario {
 }
 
 const modes: readonly Mode[] = ["append", "replace-partitions", "force"];
+const sameNames = "force with the same names" as const;
 const pairs = modes.flatMap((slow) => modes.map((next) => ({ slow, next })));
 export const scenarios: readonly Scenario[] = [
   ...pairs.flatMap((pair): Scenario[] => [
     { ...pair, runner: "a cluster", table: "files" },
     { ...pair, runner: "two workers", table: "files" },
   ]),
+  { slow: sameNames, next: sameNames, runner: "two workers", table: "files" },
+  ...[...modes, sameNames].map(
+    (next): Scenario => ({ slow: sameNames, next, runner: "a cluster", table: "files" }),
+  ),
+  ...modes.map((slow): Scenario => ({ slow, next: sameNames, runner: "a cluster", table: "files" })),
   ...modes.flatMap((mode): Scenario[] => [
     { slow: "append", next: mode, runner: "a script", table: "files" },
     { slow: mode, next: "append", runner: "a script", table: "no files yet" },
@@ -77,12 +83,13 @@ const rows = { old: ["mon a", "tue a"], slow: ["tue b", "wed b"], next: ["mon c"
 
 function applied(table: readonly string[], mode: Mode, added: readonly string[]): string[] {
   const isKept = (row: string) =>
-    mode === "append" || (mode !== "force" && !added.some((each) => each[0] === row[0]));
+    mode === "append" || (!mode.startsWith("force") && !added.some((each) => each[0] === row[0]));
   return [...table.filter(isKept), ...added].sort();
 }
 
 async function prepared(out: string, { runner, table }: Scenario, mode: Mode, texts: string[]) {
-  const options = mode === "force" ? { force: true } : { mode };
+  const options =
+    mode === "force" || mode === sameNames ? { force: true, keepsNames: mode === sameNames } : { mode };
   const records = texts.map((text) => ({ day: text.slice(0, 3), item: text.slice(4) }));
   const request = await (table === "Delta"
     ? stagedJob(out, deltaTable, records, options)
@@ -116,7 +123,7 @@ async function expectWhole(
 
 async function setUp(place: DelayingPlace, scenario: Scenario) {
   const out = place.newOut();
-  if (scenario.table !== "no files yet") await publish(await prepared(out, scenario, "force", rows.old));
+  if (scenario.table !== "no files yet") await publish(await prepared(out, scenario, sameNames, rows.old));
   const slow = await prepared(out, scenario, scenario.slow, rows.slow);
   const next = await prepared(out, scenario, scenario.next, rows.next);
   return { out, slow, next, restore: place.save() };

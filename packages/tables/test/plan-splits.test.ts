@@ -141,12 +141,14 @@ describe("which files an input means", () => {
     },
   );
 
-  test("only empty files, or an empty folder, is input without splits", async () => {
+  test("only empty files, or a folder with only _SUCCESS, is input without splits", async () => {
     const empty = join(folder, "empty");
     mkdirSync(empty);
-    expect(
-      await planSplits({ inputs: [`${tree}/empty.txt`, empty], reader: text, splitBytes: undefined }),
-    ).toEqual([]);
+    const splits = () =>
+      planSplits({ inputs: [`${tree}/empty.txt`, empty], reader: text, splitBytes: undefined });
+    await expect(splits()).rejects.toMatchObject({ code: "INPUT_NOT_FOUND" });
+    writeFileSync(join(empty, "_SUCCESS"), "");
+    expect(await splits()).toEqual([]);
   });
 
   test("links that lead nowhere or in circles are left out of folders, and of what globs match", async () => {

@@ -37,11 +37,11 @@ export interface Place {
   readonly isFurther?: boolean;
 }
 
-/** A pipeline whose one task has written rows such as "mon a" to the table `sales`. */
+/** A pipeline whose one task has written rows such as "mon a" to the table `sales`. With `keepsNames`, its files have no job id, as those of `wholeFiles()`. */
 export async function nightlyJob(
   out: string,
   rows: string[],
-  options: Partial<PublishRequest> = {},
+  { keepsNames, ...options }: Partial<PublishRequest> & { keepsNames?: boolean } = {},
   writer = table as Writer,
   hasOwner = true,
 ): Promise<PublishRequest> {
@@ -56,9 +56,10 @@ export async function nightlyJob(
   await sink.settled?.();
   const task = { stage: "map", index: 0 } as const;
   const attempt = { attempt: "a", jobId, out, task, inFolders: true, isShared: false, onProgress() {} };
-  const outputs = await deliverOutputs({ ...attempt, isUpdate: options.mode !== undefined }, [
-    { ...sink.close(), name: "sales" },
-  ]);
+  const outputs = await deliverOutputs(
+    { ...attempt, isUpdate: options.mode !== undefined || (options.force === true && !keepsNames) },
+    [{ ...sink.close(), name: "sales" }],
+  );
   const about = { jobName: "nightly", fanfoldVersion: "0.1.0", createdAt: "2026-01-02T03:04:05.000Z" };
   const totals = { records: rows.length, bytes: outputs[0]!.bytes };
   return {
@@ -201,7 +202,11 @@ export function testUpdates({ newOut, entriesOf, isFurther = false }: Place, isT
     "force replaces a table whose update, or replacement, was killed after any step",
     costly,
     async () => {
-      for (const killed of [{ mode: "replace-partitions" }, { force: true }] as const) {
+      for (const killed of [
+        { mode: "replace-partitions" },
+        { force: true },
+        { force: true, keepsNames: true },
+      ] as const) {
         for (let step = 1; ; step += 1) {
           const out = await oldTable();
           if (!(await crashes(await nightlyJob(out, night, killed), step, true))) break;
@@ -211,6 +216,22 @@ export function testUpdates({ newOut, entriesOf, isFurther = false }: Place, isT
       }
     },
   );
+
+  test("a failed replacement leaves the old rows or the new ones after any step", costly, async () => {
+    const seen = new Set<string>();
+    for (let step = 1; ; step += 1) {
+      const failed = await nightlyJob(await oldTable(), night, { force: true });
+      if (!(await crashes(failed, step, false))) break;
+      // On a disk, the old folder is aside for a moment, and the discard puts it back.
+      if (isInStore(failed.out))
+        expect([before, night], `step ${step}`).toContainEqual(await rowsIn(failed.out));
+      await discardDestination(failed.out, failed.jobId);
+      const rows = await rowsIn(failed.out);
+      await expectTable(failed.out, rows);
+      seen.add(String(rows));
+    }
+    expect([...seen]).toEqual([String(before), String(night)]);
+  });
 
   test.each([
     ["replaced it", { jobName: "weekly", force: true }, ["sun z"]],

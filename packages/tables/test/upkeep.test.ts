@@ -1,5 +1,6 @@
 /** Readers and updates of a table live with retention, and with appends during a listing. */
-import { mkdirSync, renameSync, symlinkSync } from "node:fs";
+import { mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
 import { csv, inFolders, newFiles, type ReaderSpec, type Warning } from "@fanfold/job";
 import { filesAt, listAll } from "@fanfold/stores";
 import { describe, expect, test, vi } from "vitest";
@@ -8,7 +9,7 @@ import { publish } from "../src/index.js";
 import { listInputFiles } from "../src/input/input-files.js";
 import { openLoad } from "../src/input/run-load.js";
 import { storedTable } from "../src/output/updates/stored-table.js";
-import { outInStore, outOnDisk, put, storeAt } from "./output/places.js";
+import { entriesOf, outInStore, outOnDisk, put, storeAt } from "./output/places.js";
 import { nightlyJob, rowsIn } from "./table-updates.js";
 
 async function update(
@@ -151,10 +152,11 @@ test("a reader lists again after each append, warns once, and gives up in the en
   await update(out, ["d1 a"]);
   let left = 2;
   afterListings(out, async () => left-- > 0 && update(out, ["d2 b"]));
-  const [warn, empty] = [vi.fn(), outOnDisk()];
-  mkdirSync(empty, { recursive: true });
-  expect(await listInputFiles([empty, `${out}/sales`], { warn })).toHaveLength(3);
-  expect(warn.mock.calls).toMatchObject([[{ code: "INPUT_EMPTY" }]]);
+  const [warn, lacking] = [vi.fn(), outOnDisk()];
+  await update(lacking, ["d1 a"]);
+  rmSync(join(lacking, entriesOf(lacking).at(-1)!));
+  expect(await listInputFiles([lacking, `${out}/sales`], { warn })).toHaveLength(3);
+  expect(warn.mock.calls).toMatchObject([[{ code: "DATA_LEFT_OUT" }]]);
   left = 10;
   await expect(listInputFiles([`${out}/sales`])).rejects.toMatchObject({ code: "INPUT_CHANGED" });
 });

@@ -39,6 +39,7 @@ export interface SubmissionOptions extends InputOptions {
   readonly reload?: readonly string[];
   readonly once?: string;
   readonly partition?: readonly string[];
+  readonly maxDeleted?: number;
   readonly incremental?: boolean;
   readonly json: boolean;
   readonly quiet: boolean;
@@ -59,7 +60,17 @@ export interface RunCommandOptions extends Omit<SubmissionOptions, "out"> {
 export function submitOptions(
   options: Pick<
     SubmissionOptions,
-    "set" | "folder" | "external" | "file" | "secret" | "force" | "mode" | "reload" | "once" | "partition"
+    | "set"
+    | "folder"
+    | "external"
+    | "file"
+    | "secret"
+    | "force"
+    | "mode"
+    | "reload"
+    | "once"
+    | "partition"
+    | "maxDeleted"
   >,
 ): Omit<SubmitOptions, "inputs"> {
   const given = new Map(Object.entries(options));
@@ -73,6 +84,7 @@ export function submitOptions(
     ...(options.reload && { reload: options.reload }),
     ...(options.once !== undefined && { once: options.once }),
     ...(options.partition && { partition: partitionOf(options.partition) }),
+    ...(options.maxDeleted !== undefined && { maxDeleted: options.maxDeleted }),
     ...(options.external === undefined ? {} : { external: options.external }),
     ...(options.file?.length && { files: options.file }),
     ...(options.secret?.length && { secrets: options.secret }),

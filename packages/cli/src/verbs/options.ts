@@ -215,4 +215,8 @@ export const runIdentity: readonly Option[] = [
     "--partition <column=value>",
     "with replace-partitions: replace exactly this; may be repeated",
   ).argParser((text: string, earlier: readonly string[] = []) => [...earlier, text]),
+  new Option(
+    "--max-deleted <share>",
+    "with replace-partitions: the share of its rows that a partition may lose (default: 0.5)",
+  ).argParser((text: string) => (text.trim() === "" ? Number.NaN : Number(text))),
 ];

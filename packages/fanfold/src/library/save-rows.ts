@@ -38,6 +38,7 @@ const saveOptions: OptionNames<SaveOptions> = {
   reload: [],
   once: [],
   partition: [],
+  maxDeleted: [],
   name: [],
 };
 
@@ -90,7 +91,8 @@ export function saveFiles(outputs: object, options: SaveOptions): Promise<SaveRe
       chain: chain instanceof WritingChain ? chain : asFile(chain, path),
     }));
     const files = all.filter(({ chain }) => !(chain instanceof WritingChain));
-    if ((mode ?? options.once ?? options.partition) !== undefined) throw notOneFile(all[0]!.path);
+    if ((mode ?? options.once ?? options.partition ?? options.maxDeleted) !== undefined)
+      throw notOneFile(all[0]!.path);
     if (new Set(files.map(({ path }) => path)).size < files.length)
       throw new FanfoldError("USAGE", "Two outputs name the same file.");
     urlLikeWarnings(files.map(({ path }) => path)).forEach(scope.warn);

@@ -1,4 +1,4 @@
-/** Turns `once` and `partition` into options of a job's outputs, and refuses them where an output could not honour them. */
+/** Turns `once`, `partition` and `maxDeleted` into options of a job's outputs, and refuses them where an output could not honour them. */
 import type { Compiled } from "@fanfold/dataflow";
 import {
   extensionOf,
@@ -14,6 +14,7 @@ import {
 interface Given extends Pick<OutputOptions, "mode" | "loading"> {
   readonly once?: string | undefined;
   readonly partition?: Readonly<Record<string, string | number>> | undefined;
+  readonly maxDeleted?: number | undefined;
   readonly incremental?: boolean | undefined;
   readonly skipBadFiles?: number | undefined;
 }
@@ -26,8 +27,12 @@ interface FileOutput {
 const usage = (message: string): FanfoldError => new FanfoldError("USAGE", message);
 
 /** @throws `USAGE` */
-export function identityOf(code: Compiled, given: Given): Pick<OutputOptions, "once" | "partition"> {
-  if (given.once === undefined && given.partition === undefined) return {};
+export function identityOf(
+  code: Compiled,
+  given: Given,
+): Pick<OutputOptions, "once" | "partition" | "maxDeleted"> {
+  const limit = limitOf(given);
+  if (given.once === undefined && given.partition === undefined) return limit;
   const flag = given.once === undefined ? withFlags`--partition` : withFlags`--once`;
   if (code.pipeline?.outputs.some(({ isWrittenByCalls }) => isWrittenByCalls))
     throw usage(`${flag} cannot be used with writeBatches(), which writes before the commit.`);
@@ -41,9 +46,25 @@ export function identityOf(code: Compiled, given: Given): Pick<OutputOptions, "o
   if (old !== undefined)
     throw usage(`${flag} needs Fanfold 0.10.0 or later in the project that has the sink ${old[0]}.`);
   return {
+    ...limit,
     ...(given.once !== undefined && { once: onceOf(code, given) }),
     ...(given.partition !== undefined && { partition: partitionOf(code, given) }),
   };
+}
+
+function limitOf({ maxDeleted, mode, partition }: Given): Pick<OutputOptions, "maxDeleted"> {
+  if (maxDeleted === undefined) return {};
+  if (typeof maxDeleted !== "number" || !(maxDeleted >= 0 && maxDeleted <= 1))
+    throw usage(withFlags`--max-deleted takes a share from 0 to 1, not ${shownOption(maxDeleted)}.`);
+  if (mode !== "replace-partitions")
+    throw usage(
+      withFlags`--max-deleted needs --mode replace-partitions. The limit of a sync is an option of its writer.`,
+    );
+  if (partition !== undefined)
+    throw usage(
+      withFlags`--max-deleted cannot be used with --partition, which replaces its partition even by no rows.`,
+    );
+  return { maxDeleted };
 }
 
 function onceOf(code: Compiled, { once: key, mode, incremental }: Given): NonNullable<OutputOptions["once"]> {

@@ -83,6 +83,8 @@ export interface SubmitOptions extends BundleOptions, JobOptions, SecretOptions 
   readonly once?: string;
   /** With the mode `"replace-partitions"`: replaces exactly this partition, as in `{ day: "2026-03-01" }`. A row outside it fails the run. */
   readonly partition?: Readonly<Record<string, string | number>>;
+  /** With the mode `"replace-partitions"`: the largest share of its rows that a partition may lose, from 0 to 1. Default: 0.5. */
+  readonly maxDeleted?: number;
   /** Separate folders for named outputs, by output name. They are committed atomically with `out`. */
   readonly folders?: Readonly<Record<string, string>>;
   /** The job's parameters, as plain values. If the job has a `params` schema, they must match it. */
@@ -104,6 +106,7 @@ export const submitOptions: OptionNames<SubmitOptions> = {
   reload: [],
   once: [],
   partition: [],
+  maxDeleted: [],
   folders: [],
   params: ["parameters", "set"],
 };

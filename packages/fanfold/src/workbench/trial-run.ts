@@ -8,7 +8,10 @@ import type { JobRun } from "../client/job-run.js";
 import { type RunOptions, runChanged } from "../client/run-job.js";
 
 export interface TrialOptions
-  extends Omit<RunOptions, "out" | "folders" | "mode" | "reload" | "once" | "partition" | "collectRecords"> {
+  extends Omit<
+    RunOptions,
+    "out" | "folders" | "mode" | "reload" | "once" | "partition" | "maxDeleted" | "collectRecords"
+  > {
   /** An empty folder, which the caller removes. */
   readonly tempDir: string;
   /** Each input gets an equal share of this. */

@@ -13,7 +13,7 @@ import {
   type CatalogOutput,
   type CommitMeans,
   type Destination,
-  PartitionRows,
+  limitsLosses,
   type PublishRequest,
   type WinningFile,
 } from "@fanfold/tables";
@@ -22,7 +22,7 @@ import { contents, type DataFile } from "../format/manifests.js";
 import { idOf } from "../format/metadata.js";
 import { Table } from "../format/table.js";
 import { NewSnapshot } from "./new-snapshot.js";
-import { checkInPartition, folderOf, replacementOf } from "./replaced-files.js";
+import { checkInPartition, checkLosses, filesReplacedBy, replacementOf } from "./replaced-files.js";
 import { folderIn } from "./table-layout.js";
 import { jobNote, TableTarget } from "./table-target.js";
 import { filesOfTasks, removeTaskManifests } from "./task-manifests.js";
@@ -75,6 +75,12 @@ export class IcebergOutput implements CatalogOutput {
     return this.#unlessDone(request, async (table) => {
       this.#target.checkUnchanged(table);
       if (request.partition !== undefined) checkInPartition(table, request, await this.#filesOf(files));
+      if (!limitsLosses(request)) return;
+      const added = await this.#filesOf(files);
+      checkLosses(table, request, {
+        added,
+        removed: await filesReplacedBy(table, replacementOf(table, request, added)!),
+      });
     });
   }
 
@@ -132,11 +138,13 @@ export class IcebergOutput implements CatalogOutput {
       replacement: replacementOf(table, request, added),
       notes,
     });
-    this.#report(
-      table,
-      added,
-      next.removed.filter(({ content = contents.data }) => content === contents.data),
-      request,
+    if (limitsLosses(request)) checkLosses(table, request, { added, removed: next.removed });
+    const rows = next.removed.map(({ content = contents.data, record_count: count }) =>
+      content === contents.data ? count : 0,
+    );
+    request.onReplaced?.(
+      this.place,
+      rows.reduce((sum, count) => sum + count, 0),
     );
     const uuid = metadata["table-uuid"];
     return {
@@ -187,27 +195,6 @@ export class IcebergOutput implements CatalogOutput {
       if (error.status < 400 || error.status >= 500) onDoubt();
       throw refusal(this.place, "changed", error);
     }
-  }
-
-  #report(
-    table: Table,
-    added: readonly DataFile[],
-    removed: readonly DataFile[],
-    { onReplaced, warn, partition }: PublishRequest,
-  ): void {
-    onReplaced?.(
-      this.place,
-      removed.reduce((sum, file) => sum + file.record_count, 0),
-    );
-    const [partitioning, rows] = [table.partitioning(), new PartitionRows()];
-    if (!this.#target.replacesPartitions || partition !== undefined || partitioning.isUnpartitioned) return;
-    for (const [when, files] of [
-      ["after", added],
-      ["before", removed],
-    ] as const)
-      for (const file of files)
-        rows.add(partitioning.keyOf(file), folderOf(partitioning, file), when, file.record_count);
-    for (const warning of rows.advice(this.place)) warn?.(warning);
   }
 
   /** Ignores a failure if the table has the job's rows afterwards: an answer was lost, or another worker was faster. */

@@ -1,7 +1,7 @@
 /** Decides which files of a table a job replaces. */
 import { FanfoldError, withFlags } from "@fanfold/job";
-import { type Destination, outsideError } from "@fanfold/tables";
-import { contents, type DataFile, hasLiveFiles, type Manifest } from "../format/manifests.js";
+import { type Destination, outsideError, PartitionRows } from "@fanfold/tables";
+import { contents, type DataFile, hasLiveFiles, type Manifest, statuses } from "../format/manifests.js";
 import type { Partitioning } from "../format/partitioning.js";
 import type { Table } from "../format/table.js";
 import { partitionFromText, partitionText } from "../format/transforms.js";
@@ -91,7 +91,47 @@ export function replacementOf(
   };
 }
 
-export function folderOf(partitioning: Partitioning, file: DataFile): string {
+/** Returns the data and delete files that a commit on this state would remove. */
+export async function filesReplacedBy(table: Table, replacement: Replacement): Promise<readonly DataFile[]> {
+  const files: DataFile[] = [];
+  for (const manifest of await table.manifestsOf(table.current))
+    for await (const block of hasLiveFiles(manifest) && replacement.mayBeIn(manifest)
+      ? table.entriesOf(manifest)
+      : [])
+      for (const { status, data_file: file } of block)
+        if (status !== statuses.deleted && replacement.includes(file)) files.push(file);
+  return files;
+}
+
+/** @throws `OUTPUT_EXISTS` if the job's files would replace far more rows than they have */
+export function checkLosses(
+  table: Table,
+  destination: Destination,
+  { added, removed }: Record<"added" | "removed", readonly DataFile[]>,
+): void {
+  const [partitioning, rows] = [table.partitioning(), new PartitionRows()];
+  const add = (file: DataFile, when: "before" | "after", count: number): void =>
+    rows.add(
+      partitioning.keyOf(file),
+      partitioning.isUnpartitioned ? "" : folderOf(partitioning, file),
+      when,
+      count,
+    );
+  for (const file of added) add(file, "after", file.record_count);
+  for (const file of removed) {
+    const { content = contents.data, record_count: count } = file;
+    // Only a scan could tell how many rows an equality delete removes, so those still count.
+    add(
+      file,
+      "before",
+      content === contents.data ? count : content === contents.positionDeletes ? -count : 0,
+    );
+  }
+  const refusal = rows.refusal(table.name, destination);
+  if (refusal !== undefined) throw refusal;
+}
+
+function folderOf(partitioning: Partitioning, file: DataFile): string {
   const values = partitioning.valuesOf(file);
   return partitioning.fields
     .map(({ name, transform }, at) => `${name}=${partitionText(transform!, values[at]!)}`)

@@ -5,6 +5,8 @@ const inScripts: Readonly<Record<string, string>> = {
   "--cache-dir": "cacheDir",
   "--force": "force: true",
   "--ignore-warning": "ignoreWarnings",
+  "--max-deleted": "maxDeleted",
+  "--max-deleted 1": "maxDeleted: 1",
   "--memory": "memoryBytes",
   "--mode": "mode",
   "--mode append": 'mode: "append"',
@@ -16,7 +18,8 @@ const inScripts: Readonly<Record<string, string>> = {
   "--s3-endpoint": "AWS_ENDPOINT_URL_S3",
   "--skip-bad-records": "skipBadRecords",
 };
-const flags = /(--mode (?:append|replace-partitions)|--[a-z][\w-]*)(?: \(in a program, [^)]*\))?/g;
+const flags =
+  /(--mode (?:append|replace-partitions)|--max-deleted 1|--[a-z][\w-]*)(?: \(in a program, [^)]*\))?/g;
 
 /** A template tag that replaces flags by options in a script. It leaves the inserted values alone, which may be the user's text. */
 export function withFlags(texts: TemplateStringsArray, ...values: readonly unknown[]): string {

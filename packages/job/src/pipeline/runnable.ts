@@ -59,6 +59,8 @@ export interface SaveOptions extends ChainOptions {
   readonly once?: string;
   /** With the mode `"replace-partitions"`: replaces exactly this partition, as in `{ day: "2026-03-01" }`. A row outside it fails the run. */
   readonly partition?: Readonly<Record<string, string | number>>;
+  /** With the mode `"replace-partitions"`: the largest share of its rows that a partition may lose, from 0 to 1. Default: 0.5. */
+  readonly maxDeleted?: number;
   /** The name under which an output records the keys of `once`, which needs it, or the files of `newFiles()`. Default: `load`. */
   readonly name?: string;
 }

@@ -301,6 +301,7 @@ export const outputOptions: {
   ),
   once: optional(once),
   partition: optional(partition),
+  maxDeleted: optional(amount),
   basis: optional(basis),
   skipped: optional(
     record<NonNullable<OutputOptions["skipped"]>>({

@@ -44,7 +44,7 @@ function successorJob(job: JobRecord): JobSnapshot {
   }
   const fresh = new JobRecord(job.id, job.key, job.spec, job.submittedMs);
   const { options, sinks = [] } = job.spec;
-  const mayOverwrite = options.force || options.incremental === true || isUpdate(options) || sinks.length > 0;
+  const mayOverwrite = isUpdate(options) || sinks.length > 0;
   if (job.state === "paused" || mayOverwrite) fresh.state = "paused";
   return takeJob(fresh);
 }

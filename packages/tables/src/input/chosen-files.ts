@@ -21,9 +21,14 @@ export async function chosenFiles(
   const isInOnly = folders?.only && folderChoice(folders, (name) => folderNulls(reader, name));
   // The search tests some files as if they were folders, so test each by its own path too.
   const list = async (isChosen: ListOptions["isChosen"]): Promise<PlannedFile[]> =>
-    (await listInputFiles(inputs, { ...options, isChosen, omitsDocs: reader.omitsDocs })).filter(
-      ({ path }) => isChosen?.(path) !== false,
-    );
+    (
+      await listInputFiles(inputs, {
+        ...options,
+        isChosen,
+        omitsDocs: reader.omitsDocs,
+        needsFiles: waitsFor === undefined,
+      })
+    ).filter(({ path }) => isChosen?.(path) !== false);
   if (folders !== undefined && where.length > 0) {
     const mayMatch = folderMayMatch(reader, where);
     let matching = await list((path) => isInOnly?.(path) !== false && mayMatch(path));
@@ -39,21 +44,12 @@ export async function chosenFiles(
     const first = (await list(isInOnly)).find(({ bytes }) => bytes > 0);
     if (first !== undefined) return [first];
   }
-  let files = await list(isInOnly);
-  if (isInOnly === undefined && files.length === 0 && reader.followsDueTime && waitsFor === undefined) {
-    for (const input of inputs) if (!(await hasMarker(input, "_SUCCESS"))) throw lateError(input, "files");
-    files = await list(isInOnly);
-  }
-  // The folder may be late, and an empty result would replace the last one.
-  if (isInOnly !== undefined && files.length === 0 && reader.followsDueTime)
+  const files = await list(isInOnly);
+  // The partition may be late, and an empty result would replace the last one.
+  if (isInOnly !== undefined && files.length === 0 && options.selection === undefined)
     throw new FanfoldError(
       "INPUT_NOT_FOUND",
-      `${inputs.map((path) => withoutQuery(path)).join(", ")} has no files in the folders of this run: ${JSON.stringify(folders?.only)}`,
+      `${inputs.map((path) => withoutQuery(path)).join(", ")} has no files in the folders that "only" selects: ${JSON.stringify(folders?.only)}`,
     );
-  if (isInOnly !== undefined && files.length === 0 && options.selection === undefined)
-    options.warn?.({
-      code: "INPUT_EMPTY",
-      text: `inFolders: the "only" option selects no files by ${Object.keys(folders?.only ?? {}).join(" and ")}`,
-    });
   return files;
 }

@@ -39,6 +39,8 @@ export interface FileSelection {
 }
 
 export interface ListOptions {
+  /** Refuses an input without files, unless it is marked as complete. */
+  readonly needsFiles?: boolean | undefined;
   /** Whether files such as a README are left out. */
   readonly omitsDocs?: true | undefined;
   /** Absolute paths of folders, such as the job's own output, that are left out if an input contains them. */

@@ -21,6 +21,7 @@ import {
   type PlannedFile,
 } from "./file-finder.js";
 import { IgnoredNames } from "./ignored-names.js";
+import { checkMayBeEmpty } from "./late-inputs.js";
 import { mixedOutputWarning } from "./mixed-outputs.js";
 import { UpdatedWhileListed } from "./pending-input.js";
 import { startedAhead, turnsAheadOf } from "./started-ahead.js";
@@ -113,8 +114,13 @@ async function listOnce(
     for await (const file of mapInParallel(paced(paths), found.opensAtATime, plan))
       if (file !== undefined) checkFileCount(files.push(file));
     // A share that is not mounted looks like this, and the job would replace its output with nothing.
-    if (paths.length === 0 && options.selection === undefined && options.isChosen === undefined)
-      options.warn?.({ code: "INPUT_EMPTY", text: `the input ${input} has no files, so it gives no rows` });
+    if (
+      paths.length === 0 &&
+      options.needsFiles &&
+      options.selection === undefined &&
+      options.isChosen === undefined
+    )
+      await checkMayBeEmpty(input);
     const mixed = mixedOutputWarning(input, added, found.outputs);
     if (mixed !== undefined) options.warn?.({ code: "INPUT_REPEATED", text: mixed });
   }

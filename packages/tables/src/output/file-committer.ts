@@ -1,5 +1,6 @@
 /** Commits plain files: as a new output, or as an update of an existing one. */
 
+import { twinOf } from "@fanfold/records";
 import { isInStore, manifestName, markOf, outputStoreOf, pendingName } from "@fanfold/stores";
 import type { OutputMark } from "../input/load-step.js";
 import type { Committer, Destination } from "./committer.js";
@@ -7,6 +8,7 @@ import { discardDestination, siteOf } from "./destination.js";
 import { Publication } from "./disk/publication.js";
 import type { OutputSite } from "./output-site.js";
 import type { AfterStep, PublishRequest } from "./publish-request.js";
+import { hasJobId } from "./published-names.js";
 import { foldersWithoutKey } from "./short-manifest.js";
 import { removeAbandoned } from "./updates/abandoned-jobs.js";
 
@@ -21,18 +23,29 @@ export async function publicationOf(
   return new ObjectPublication(store, key, request, afterStep);
 }
 
+/**
+ * Whether a job can replace an output in a store as an update does, which keeps the old one whole until the commit. None of its files
+ * may take the name of an old one, and no other folder may have to appear with it.
+ */
+function replacesSideBySide({ out, jobId, force, tasks, main, others = [] }: PublishRequest): boolean {
+  if (!force || !isInStore(out) || main !== undefined || others.length > 0) return false;
+  const files = tasks.flatMap(({ outputs }) => outputs).filter((file) => twinOf(file) === undefined);
+  return files.length > 0 && files.every(({ path }) => hasJobId(path, jobId));
+}
+
 export function fileCommitter(destination: Destination): Committer {
   const protocol = async (
     request: PublishRequest,
     afterStep: AfterStep,
   ): Promise<Pick<Publication, "prepare" | "commit">> => {
     const publication = await publicationOf(request, afterStep);
-    if (destination.mode === undefined) return publication;
+    const isWhole = destination.mode === undefined;
+    if (isWhole && !replacesSideBySide(request)) return publication;
     const { TableUpdate } = await import("./updates/table-update.js");
     return new TableUpdate(
       publication.site ?? (await siteOf(request.out)),
       publication.newFiles(),
-      request,
+      isWhole ? { ...request, mode: "append", isWhole } : request,
       afterStep,
     );
   };

@@ -47,9 +47,10 @@ export interface PublishRequest {
   readonly loading?: OutputOptions["loading"] | undefined;
   readonly once?: OutputOptions["once"] | undefined;
   readonly partition?: OutputOptions["partition"] | undefined;
+  readonly maxDeleted?: OutputOptions["maxDeleted"] | undefined;
   readonly origin?: Basis["origin"] | undefined;
   readonly basis?: OutputOptions["basis"] | undefined;
-  /** Set if an update stands for a whole output, because tables share the folder: there must be no earlier one, unless `force` replaces it. */
+  /** Set if an update stands for a whole output, as in a store or beside tables: there must be no earlier one, unless `force` replaces it. */
   readonly isWhole?: boolean;
   /** The folders of those tables, which the update leaves alone. Each ends in a slash. */
   readonly tableFolders?: readonly string[];

@@ -146,6 +146,11 @@ export function publishedName(
   return `${name}${inFolders ? "/part" : infix}${end}`;
 }
 
+/** Whether a name has the tag of a job, so that no other job writes it. */
+export function hasJobId(name: string, jobId: string): boolean {
+  return name.includes(`-${jobId}-`);
+}
+
 /** Returns a file's extension, such as `.csv`, or `.csv.gz` for one that a writer has compressed. */
 export function extensionOf(path: string): string {
   return /\.[\w-]+\.(?:gz|zst)$/.exec(path)?.[0] ?? extname(path);

@@ -7,7 +7,7 @@ import { stagedJob } from "../delta-jobs.js";
 import { nightlyJob, rowsIn } from "../table-updates.js";
 import { crashAt, entriesOf, outInStore, storeAt } from "./places.js";
 
-const force = { force: true };
+const force = { force: true, keepsNames: true };
 
 /** The jobs of this table upload their files a minute apart. */
 async function oldTable(ranksByStart = true) {

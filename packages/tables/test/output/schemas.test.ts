@@ -70,7 +70,7 @@ describe.each(places)("the files of an output %s", (_, newOut) => {
     await publish(await jobOf(out, parquet(), [[{ n: 2n ** 60n }]]));
     const typeOfAdded = async (n: number) => {
       const { files } = await publish(
-        await jobOf(out, parquet(), [[{ n }]], { mode: "replace-partitions", warn }),
+        await jobOf(out, parquet(), [[{ n }]], { mode: "replace-partitions", maxDeleted: 1, warn }),
       );
       expect(files).toHaveLength(1);
       return (await storedTable({ out, jobId: "next" }, "part", { kind: "parquet" }))?.types.get("n")?.kind;
@@ -208,7 +208,7 @@ describe("the types of an update", () => {
     expect(await tried(out, own)).toEqual([noteOf({ a: "nothing", ...nested }), own]);
   });
 
-  test("cause a warning if an append leaves a column with two types", async () => {
+  test("refuse an append that leaves a column with two types", async () => {
     const [out, { warn, warnings }] = [
       await typedTable(parquet(), { a: "x", b: "x", c: null, d: 1.5 }),
       warningLog(),
@@ -217,9 +217,9 @@ describe("the types of an update", () => {
     await tried(out, own, { warn, mode: "replace-partitions" });
     await tried(out, own, { warn, isWhole: true });
     expect(warnings).toEqual([]);
-    await tried(out, own, { warn });
-    expect(warnings).toEqual([
-      'SCHEMAS_DIFFER: the output "part" has the column "a" as string in earlier files, but as boolean in those of this job; convert its values, or write the whole table again',
-    ]);
+    await expect(tried(out, own)).rejects.toThrow(
+      'has the column "a" as string in earlier files, but as boolean',
+    );
+    await tried(out, noteOf({ a: "string", b: "nothing", c: "string", d: "int32", e: "string" }));
   });
 });

@@ -180,18 +180,13 @@ describe("replacing partitions warns", () => {
     expect(await warningsOf(empty, [], { outputNames })).toEqual([]);
   });
 
-  test("if rows are lost because no output has partitions", async () => {
+  test("of nothing, but refuses, if an output without partitions would lose its rows", async () => {
     const added = ["a/part-new-0.csv"];
-    expect(await warningsOf(flat, added)).toEqual([
-      {
-        code: "STORED_ROWS_LOST",
-        text: expect.stringContaining(
-          "has no partitions, so files such as a/part-0.csv are replaced as a whole",
-        ),
-      },
-    ]);
-    for (const old of [empty, ["b/d=1/part-0.csv", ...flat]])
-      expect(await warningsOf(old, added)).toEqual([]);
+    for (const old of [flat, ["b/d=1/part-0.csv", ...flat]]) {
+      await expect(warningsOf(old, added)).rejects.toThrow("/a has no partitions");
+      expect(await warningsOf(old, added, { maxDeleted: 1 })).toEqual([]);
+    }
+    expect(await warningsOf(empty, added)).toEqual([]);
     expect(await warningsOf(flat, added, { mode: "append", isWhole: true, force: true })).toEqual([]);
   });
 });
@@ -276,11 +271,22 @@ describe.each(places)("an update %s", (_, newOut) => {
     await expect(preparePublication(await nightlyJob(out, ["tue b"], append))).rejects.toThrow(
       "as one table",
     );
-    const job = await nightlyJob(out, ["tue b"], { ...replacing, warn }, csv());
+    const flat = await nightlyJob(out, ["tue b"], replacing, csv());
+    await expect(preparePublication(flat)).rejects.toThrow("has no partitions");
+    const job = await nightlyJob(out, [], { ...replacing, warn }, csv());
     for (const phase of [preparePublication, commitPublication]) {
       await phase(job);
-      expect(warnings.splice(0)).toEqual([expect.stringContaining("STORED_ROWS_LOST")]);
+      expect(warnings.splice(0)).toEqual([expect.stringContaining("OUTPUT_INCOMPLETE")]);
     }
+  });
+
+  test("counts the rows of a partition again at its commit", async () => {
+    const out = newOut();
+    await publish(await nightlyJob(out, ["mon a"]));
+    const job = await nightlyJob(out, ["mon b"], replacing);
+    await preparePublication(job);
+    await publish(await nightlyJob(out, ["mon c", "mon d"], append));
+    await expect(commitPublication(job)).rejects.toThrow("has 3 rows, which this run would replace with 1");
   });
 
   test.each(["announce", "add the files", "commit the update"])(

@@ -106,7 +106,10 @@ describe.each([
     },
     // Updates work alike in both kinds of folder.
     scenarios.filter(
-      ({ slow, next, table }) => !isLink || (table !== "Delta" && [slow, next].includes("force")),
+      ({ slow, next, table }) =>
+        // On a disk, `--force` always keeps the names.
+        ![slow, next].includes("force with the same names") &&
+        (!isLink || (table !== "Delta" && [slow, next].includes("force"))),
     ),
   );
 });

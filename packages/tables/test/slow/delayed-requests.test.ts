@@ -114,7 +114,7 @@ describe.each<[string, () => MemoryStore]>([
     ranksByStart,
     isBrief: name.includes("Azure"),
     isBreadth: () => !ranksByStart,
-    // Only a later `--force` uses these names again; see docs/stores.md.
+    // Only a replacement in place uses these names again; see docs/stores.md.
     isUnfenced: (call) => !("removeIf" in kind) && /^remove .*\/(_SUCCESS|part-\d+\.csv)$/.test(call),
   };
   testDelayedCalls(
@@ -124,7 +124,9 @@ describe.each<[string, () => MemoryStore]>([
       // The order of uploads matters only for the names that `--force` uses again.
       .filter(
         ({ slow, next, runner }) =>
-          !name.includes("Azure") || runner === "two workers" || [slow, next].includes("force"),
+          !name.includes("Azure") ||
+          runner === "two workers" ||
+          [slow, next].some((mode) => mode.startsWith("force")),
       ),
   );
   test("the append of a script that is undone cannot commit afterwards", () => holdEachCall(place, undone));

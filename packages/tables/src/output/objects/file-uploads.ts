@@ -1,4 +1,5 @@
 /** Uploads local files for a job, and records the uploads in its staging (`object-staging.ts`). */
+
 import { open, readFile, rm, stat } from "node:fs/promises";
 import { fileListExtension, isFileList } from "@fanfold/formats";
 import { FanfoldError } from "@fanfold/job";
@@ -18,6 +19,7 @@ import {
 } from "@fanfold/stores";
 import { lockName } from "../disk/earlier-output.js";
 import type { WinningFile, WinningTask } from "../publish-request.js";
+import { hasJobId } from "../published-names.js";
 import { lockHolder } from "../updates/commit-state.js";
 
 import {
@@ -46,7 +48,7 @@ export interface FinishedAttempt {
   readonly inFolders: boolean;
   /** Whether the job's reduce tasks may write outputs of the same names as this map task. */
   readonly isShared: boolean;
-  /** Set if the job updates a table, so that its files get the job's id in their names. */
+  /** Set if the job updates or replaces an output, so that its files get the job's id in their names. */
   readonly isUpdate?: boolean;
   /** Set if the job fails rather than replace an earlier output. */
   readonly isNew?: boolean;
@@ -60,7 +62,7 @@ export interface FinishedAttempt {
 }
 
 export interface UploadTarget
-  extends Pick<FinishedAttempt, "out" | "jobId" | "isUpdate" | "isNew" | "copies" | "onProgress" | "signal"> {
+  extends Pick<FinishedAttempt, "out" | "jobId" | "isNew" | "copies" | "onProgress" | "signal"> {
   readonly store: ObjectStore;
   /** The key of `out`. */
   readonly key: string;
@@ -153,11 +155,11 @@ export function identityOf(object: (StoredObject & { readonly owner?: string }) 
 
 /** Returns undefined for the keys that no other job writes. */
 async function startsOf(
-  { store, key, jobId, isUpdate, isNew }: UploadTarget,
+  { store, key, jobId, isNew }: UploadTarget,
   keys: readonly (string | undefined)[],
 ): Promise<(UploadStart | undefined)[]> {
   const isShared = (each: string | undefined): each is string =>
-    each !== undefined && !isUpdate && !isNew && !each.startsWith(stagingPrefix(key, jobId));
+    each !== undefined && !isNew && !hasJobId(each, jobId) && !each.startsWith(stagingPrefix(key, jobId));
   if (!keys.some(isShared)) return [];
   const [base, holder, objects] = await Promise.all([
     lastJobAt(store, key),

@@ -42,7 +42,7 @@ import { moveFile } from "../disk/moved-file.js";
 import type { Condition, NewFiles, OutputSite } from "../output-site.js";
 import { settlePending } from "../pending-folder.js";
 import { type AfterStep, manifestOf, type PublishRequest } from "../publish-request.js";
-import { manifestFileOf, recordsFileOf, type Winner, winnersOf } from "../published-names.js";
+import { hasJobId, manifestFileOf, recordsFileOf, type Winner, winnersOf } from "../published-names.js";
 import { type StagedTables, withSharedSchemas } from "../shared-schema.js";
 import { filesOf, partsOf, type ShortManifest, shortManifest, wholeManifest } from "../short-manifest.js";
 import { isOnlyOutput, mayAnnounce } from "../updates/commit-rules.js";
@@ -361,7 +361,7 @@ export class ObjectPublication {
     return eachInParallel(uploads, changesAtATime, async (upload) => {
       const isCompleted = await store.completeUpload(upload, upload.parts);
       // Nobody else writes a name with the job's id.
-      if (isCompleted && upload.key.includes(`-${jobId}-`)) return;
+      if (isCompleted && hasJobId(upload.key, jobId)) return;
       const found = await store.find(upload.key);
       if (found?.owner === jobId) return;
       // The upload no longer exists, and no other worker has completed it, so it was dropped.

@@ -5,7 +5,7 @@ import { isMergeOutput } from "@fanfold/job";
 import { twinOf } from "@fanfold/records";
 import { objectOutputError, outputStoreOf, partitionEscapeAt } from "@fanfold/stores";
 import { placedExtension, type WinningFile } from "../publish-request.js";
-import { publishedName } from "../published-names.js";
+import { hasJobId, publishedName } from "../published-names.js";
 import { type FinishedAttempt, type UploadTarget, uploadFiles, uploadsPerNote } from "./file-uploads.js";
 import { below, stagingPrefix, valuesFolder } from "./object-staging.js";
 import { copyTable, noteCopy, type TableCopy } from "./rewritten-uploads.js";
@@ -31,6 +31,8 @@ export async function uploadOutputs<F extends WinningFile>(
   const { store, key } = await outputStoreOf(out);
   const staging = stagingPrefix(key, jobId);
   const naming = { ...finished, tag: finished.isUpdate ? jobId : undefined };
+  /** The lists whose files all have the job's id. Such a list has it too, which tells the commit without a request. */
+  const tagged = new Set<string>();
   const escaped = await partitionEscapeAt(out);
   const nameOf = (file: WinningFile): string => {
     const name = publishedName(task, file, naming);
@@ -41,17 +43,20 @@ export async function uploadOutputs<F extends WinningFile>(
     ...finished,
     store,
     key,
-    keyOf: (file) =>
-      sinks.includes(file.name) || isFileList(file)
-        ? `${staging}${valuesFolder}${attempt}-${file.name}`
-        : below(key, nameOf(file)),
+    keyOf(file) {
+      const stored = `${staging}${valuesFolder}${attempt}-${file.name}`;
+      if (isFileList(file)) return tagged.has(file.name) ? `${stored}-${jobId}-list` : stored;
+      return sinks.includes(file.name) ? stored : below(key, nameOf(file));
+    },
   };
   try {
     const copies: (TableCopy | undefined)[] = [];
     const ready: F[] = [];
     for (const file of files) {
       copies.push(await copyTable(target, `${attempt}-${file.name}`, file));
-      ready.push(isFileList(file) ? await uploadListed(target, attempt, file) : file);
+      const listed = isFileList(file) ? await uploadListed(target, attempt, file) : undefined;
+      if (listed?.isTagged) tagged.add(file.name);
+      ready.push(listed?.list ?? file);
     }
     const uploaded = await uploadFiles(target, attempt, ready);
     for (const [index, copy] of copies.entries())
@@ -68,19 +73,21 @@ async function uploadListed<F extends WinningFile>(
   target: UploadTarget,
   attempt: string,
   list: F,
-): Promise<F> {
+): Promise<{ readonly list: F; readonly isTagged: boolean }> {
   const uploads = new FileList(`${list.path}.uploads`);
   try {
-    let batch = 0;
+    let [batch, isTagged] = [0, true];
     for await (const files of listedFiles(list)) {
       while (files.length > 0) {
         batch += 1;
         const note = `${attempt}.${list.name}.${batch}`;
-        for (const file of await uploadFiles(target, note, files.splice(0, uploadsPerNote)))
+        for (const file of await uploadFiles(target, note, files.splice(0, uploadsPerNote))) {
           uploads.add(file);
+          isTagged &&= hasJobId(file.path, target.jobId);
+        }
       }
     }
-    return { ...list, ...(await uploads.close()) };
+    return { list: { ...list, ...(await uploads.close()) }, isTagged };
   } catch (error) {
     uploads.abort();
     throw error;

@@ -25,6 +25,11 @@ export function isUpdating({ pending }: Pick<CommitState, "pending">, jobId: str
   return pending?.jobId === jobId && pending.mode !== undefined;
 }
 
+/** Whether a job has stopped while it published a whole output under plain names. Its `_PENDING` is the only list of the files. */
+export function isHalfPublished({ manifest, pending }: Pick<CommitState, "manifest" | "pending">): boolean {
+  return manifest === undefined && pending !== undefined && pending.mode === undefined;
+}
+
 /** A job that has stopped while it held the lock. */
 export interface Leftover {
   readonly decision: PublishRequest | undefined;

@@ -5,7 +5,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { ColumnType, SchemaNote } from "@fanfold/formats";
-import { isInferred } from "@fanfold/job";
+import { FanfoldError, isInferred } from "@fanfold/job";
 import type { PublishRequest } from "../publish-request.js";
 import { storedTable } from "./stored-table.js";
 
@@ -32,7 +32,7 @@ export async function schemasToTry(
     }),
   });
   if (request.mode === "append" && !request.isWhole)
-    warnOfOtherTypes(request, output, schemaBy(likeStored), stored);
+    checkSameTypes(request, output, schemaBy(likeStored), stored);
   // Try first to keep the null type of a column that had no values in the table, because pyarrow cannot
   // convert any other type to it.
   const untyped = schemaBy((type, earlier) =>
@@ -56,22 +56,28 @@ function likeStored(type: ColumnType, stored: ColumnType | undefined): ColumnTyp
         };
   // Do not adopt a stored type of `float32`, because writing a double as that type would round it.
   if (stored === undefined || stored.kind === "float32" || stored.kind === type.kind) return type;
-  return families.some((kinds) => kinds.includes(type.kind) && kinds.includes(stored.kind)) ? stored : type;
+  return areAlike(type.kind, stored.kind) ? stored : type;
 }
 
-/** Other programs refuse a table in which a column has two types, and Fanfold's reader gives values of both. */
-function warnOfOtherTypes(
-  { warn }: PublishRequest,
+function areAlike(one: ColumnType["kind"], other: ColumnType["kind"]): boolean {
+  return families.some((kinds) => kinds.includes(one) && kinds.includes(other));
+}
+
+/** Other programs refuse a table in which a column has two unlike types, so such an append would take its stored rows from them. */
+function checkSameTypes(
+  { out, warn }: PublishRequest,
   output: string,
   { columns }: SchemaNote,
   stored: ReadonlyMap<string, ColumnType>,
 ): void {
   for (const { name, type } of columns) {
     const earlier = stored.get(name)?.kind ?? "nothing";
-    if (earlier !== type.kind && earlier !== "nothing" && type.kind !== "nothing")
-      warn?.({
-        code: "SCHEMAS_DIFFER",
-        text: `the output "${output}" has the column "${name}" as ${earlier} in earlier files, but as ${type.kind} in those of this job; convert its values, or write the whole table again`,
+    if (earlier === type.kind || earlier === "nothing" || type.kind === "nothing") continue;
+    const text = `the output "${output}" has the column "${name}" as ${earlier} in earlier files, but as ${type.kind} in those of this job; convert its values, declare its type, or write the whole table again`;
+    if (!areAlike(earlier, type.kind))
+      throw new FanfoldError("OUTPUT_EXISTS", `${text}. Nothing was changed.`, {
+        details: { path: out, published: "" },
       });
+    warn?.({ code: "SCHEMAS_DIFFER", text });
   }
 }

@@ -4,8 +4,10 @@
  * A store is listed once, and the names are compared on disk. The result only changes the manifest: no file is removed because of it,
  * and readers find files by listing.
  */
+
 import { DiskSort, type InputFiles, type ManifestFile, paced } from "@fanfold/stores";
 import { partitionFolderOf } from "../../input/partition-folder.js";
+import { hasJobId } from "../published-names.js";
 
 /** Stands in place of a position in the manifest, and says that a folder exists. */
 const exists = -1;
@@ -57,7 +59,7 @@ async function listFolders(
     for (const { name } of page) {
       const folder = partitionFolderOf(name);
       // An earlier try of this commit may have added files already.
-      if (folder === undefined || folder === previous || name.includes(`-${jobId}-`)) continue;
+      if (folder === undefined || folder === previous || hasJobId(name, jobId)) continue;
       see(folder);
       previous = folder;
     }

@@ -20,14 +20,15 @@ import {
   requestsAtATime,
 } from "@fanfold/stores";
 import { outputExists } from "../disk/output-target.js";
+import { checkOwner } from "../disk/own-output.js";
 import type { NewFiles, OutputSite } from "../output-site.js";
 import { manifestOf, type PublishRequest } from "../publish-request.js";
-import { extensionOf } from "../published-names.js";
+import { extensionOf, hasJobId } from "../published-names.js";
 import { partsOf, withKey } from "../short-manifest.js";
-import { isOnlyOutput } from "./commit-rules.js";
+import { isHalfPublished, isOnlyOutput } from "./commit-rules.js";
 import type { CommitState } from "./commit-state.js";
 import { surveyPartitions } from "./partition-survey.js";
-import { outsideError, PartitionRows } from "./replaced-partitions.js";
+import { limitsLosses, outsideError, PartitionRows } from "./replaced-partitions.js";
 
 /**
  * How many earlier jobs a table's manifest lists. A repeated commit must find its own job there, even if
@@ -52,7 +53,6 @@ export class TableChange {
   repeated: string | undefined;
   /** The number of earlier rows that are removed. */
   replacedRows = 0;
-  readonly #rows = new PartitionRows();
   #once: Manifest["once"];
   #hasOwnNames = false;
   #hasPartitions = false;
@@ -72,9 +72,9 @@ export class TableChange {
     { manifest: base, pending }: Pick<CommitState, "manifest" | "pending">,
     interrupted: readonly string[] = [],
   ): Promise<TableChange> {
-    // A job that replaces the whole output removes `_SUCCESS` only while its `_PENDING` exists.
-    if (base === undefined && pending !== undefined && pending.mode === undefined)
-      throw outputExists(site.out);
+    const isHalf = isHalfPublished({ manifest: base, pending });
+    if (isHalf && !request.force) throw outputExists(site.out);
+    checkOwner(site.out, request.owner, isHalf ? pending : base);
     if (request.isWhole && !request.force && base !== undefined) throw outputExists(site.out);
     const load = request.basis?.load;
     if (load !== undefined && loadOutcome(load, markOf(base, request.jobName)) !== "commit")
@@ -87,6 +87,7 @@ export class TableChange {
     if (mayRepeat && base?.mode === "append" && interrupted.includes(base.jobId))
       await change.#compareWith(base.jobId);
     await change.#seeOldFiles();
+    if (change.replacedRows > 0 && limitsLosses(request)) await change.#checkLosses();
     return change;
   }
 
@@ -107,14 +108,21 @@ export class TableChange {
     const { jobName, basis, once: run, isWhole } = this.#request;
     const kept = isWhole || this.#once === undefined ? {} : { once: this.#once };
     const keys = run ? { once: withKey(kept.once, run) } : kept;
-    const base = this.#base;
+    // Without tables beside it, an output that is replaced as a whole is like one that was written at once.
+    const isFresh = isWhole === true && this.#request.tableFolders === undefined;
+    const base = isFresh ? undefined : this.#base;
     const loads = basis?.load === undefined ? base?.loads : { ...base?.loads, [jobName]: basis.load.to };
     const loaded =
       basis?.load === undefined
         ? base?.loaded
         : { ...base?.loaded, [jobName]: plainOutputsOf(this.#request) };
     // The marks precede the list of files, because only that part of a large manifest is read for them.
-    const { files: none, counters: counted, totals: summed, ...start } = manifestOf(this.#request);
+    const {
+      files: none,
+      counters: counted,
+      totals: summed,
+      ...start
+    } = manifestOf({ ...this.#request, ...(isFresh && { mode: undefined }) });
     const own = {
       ...start,
       ...(loads && { loads }),
@@ -125,13 +133,13 @@ export class TableChange {
     };
     // Use the measured totals, because files that were rewritten with another schema differ in size from what
     // their tasks reported.
-    if (base === undefined) return { ...own, totals: { ...own.totals, ...this.#totals }, ...keys };
+    if (this.#base === undefined) return { ...own, totals: { ...own.totals, ...this.#totals }, ...keys };
     const { files, counters, totals: _, ...head } = own;
-    const outputs = [...new Set([...(base.outputs ?? []), ...(own.outputs ?? [])])];
+    const outputs = [...new Set([...(base?.outputs ?? []), ...(own.outputs ?? [])])];
     return {
       ...head,
       ...(outputs.length > 0 ? { outputs } : {}),
-      earlierJobs: [...(base.earlierJobs ?? []), base.jobId].slice(-earlierJobsMax),
+      earlierJobs: [...(this.#base.earlierJobs ?? []), this.#base.jobId].slice(-earlierJobsMax),
       files,
       counters,
       totals: this.#totals,
@@ -246,7 +254,6 @@ export class TableChange {
       // The skipped records of earlier runs are kept, because they belong to other partitions.
       if (replaces && table !== skippedOutputName && file.records !== 0) {
         this.#partitions.add(partitionOf(file.name));
-        this.#countPartition(file, "after");
         if (!this.#isInReplacedPartition(file.name))
           throw outsideError(this.#site.out, posix.dirname(file.name), this.#request.partition!);
       }
@@ -256,7 +263,7 @@ export class TableChange {
 
   /** Whether a row has named this new file, as for `wholeFiles()`. All other names have the job's id. */
   #isOwnName(name: string): boolean {
-    return !name.includes(`-${this.#request.jobId}-`);
+    return !hasJobId(name, this.#request.jobId);
   }
 
   /** Refuses to overwrite a file, because that could not be undone if the job then failed. */
@@ -284,37 +291,43 @@ export class TableChange {
   }
 
   async #seeOldFiles(): Promise<void> {
-    let flat: string | undefined;
     let stale: string | undefined;
     for await (const file of this.#oldFiles()) {
       this.#hasPartitions ||= isValueFolder(file.name);
       if (this.#isReplaced(file)) this.replacedRows += file.records;
-      if (!this.#isReplaced(file)) {
+      else {
         this.#checkLayout(file.name);
         const table = tableOf(file.name);
         const isOwn = this.#layouts.has(table) || this.#request.outputNames?.includes(table) === true;
         if (isOwn && table !== skippedOutputName && file.records > 0 && !isValueFolder(file.name))
           stale ??= file.name;
         this.#count(file);
-      } else if (file.records > 0 && !isValueFolder(file.name)) flat ??= file.name;
-      else this.#countPartition(file, "before");
+      }
     }
-    this.warnings.push(...this.#rows.advice(this.#site.out));
     if (this.#request.mode === "replace-partitions" && stale !== undefined)
       this.warnings.push({
         code: "OUTPUT_INCOMPLETE",
         text: `this run has no rows for the output of ${stale} in ${this.#site.out}, so its earlier rows are kept`,
       });
-    if (this.#request.mode === "replace-partitions" && flat !== undefined && !this.#hasPartitions)
-      this.warnings.push({
-        code: "STORED_ROWS_LOST",
-        text: withFlags`${this.#site.out} has no partitions, so files such as ${flat} are replaced as a whole; to keep earlier rows, write with inFolders(), or use --mode append`,
-      });
   }
 
-  #countPartition({ name, records }: ManifestFile, when: "before" | "after"): void {
-    if (this.#request.mode === "replace-partitions" && this.#request.partition === undefined)
-      this.#rows.add(partitionOf(name), posix.dirname(name), when, records);
+  async #checkLosses(): Promise<void> {
+    if ((await this.#refusalOfLosses()) === undefined) return;
+    // The manifest still counts the rows of a partition whose folder was deleted.
+    await this.#surveyPartitions();
+    const refusal = await this.#refusalOfLosses();
+    if (refusal !== undefined) throw refusal;
+  }
+
+  async #refusalOfLosses(): Promise<FanfoldError | undefined> {
+    const rows = new PartitionRows();
+    const add = ({ name, records }: ManifestFile, when: "before" | "after"): void =>
+      rows.add(partitionOf(name), name.slice(0, Math.max(0, name.lastIndexOf("/"))), when, records);
+    let position = 0;
+    for await (const file of this.#oldFiles())
+      if (this.#removed[position++] !== 1 && this.#isReplaced(file)) add(file, "before");
+    for await (const file of this.#new.list()) add(file, "after");
+    return rows.refusal(this.#site.out, this.#request);
   }
 
   #checkLayout(name: string): void {

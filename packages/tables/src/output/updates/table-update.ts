@@ -1,5 +1,5 @@
 /**
- * Adds a job's files to an existing output, in the modes `append` and `replace-partitions`.
+ * Adds a job's files to an existing output, in the modes `append` and `replace-partitions`, or puts them in place of all its files.
  *
  * The new files have the job's id in their names, so they can coexist with the old ones, and replacing
  * `_SUCCESS` is the commit. Before the first change, `_PENDING` lists the files to add and to remove. While
@@ -21,7 +21,7 @@ import {
 import type { NewFiles, OutputSite } from "../output-site.js";
 import { type AfterStep, manifestOf, type PublishRequest } from "../publish-request.js";
 import { partsOf, type ShortManifest, shortManifest } from "../short-manifest.js";
-import { isUpdating, mayAnnounce } from "./commit-rules.js";
+import { isHalfPublished, isUpdating, mayAnnounce } from "./commit-rules.js";
 import type { CommitObserver, CommitState } from "./commit-state.js";
 import { lockTriesMax, OutputLock, releaseLock } from "./output-lock.js";
 import { endUpdate, isBelow, isPending, removeUncounted } from "./pending-update.js";
@@ -184,6 +184,7 @@ export class TableUpdate {
         yield name;
       }
     }
+    if (isHalfPublished(locked)) await this.#removeHalfPublished(locked);
     const pending = manifestText(manifestOf(this.#request), { files: change.added(), replaces: replaces() });
     await site.writeManifest(jobId, pendingName, pending, observer.condition(isTurn, locked));
     await this.#afterStep("announce");
@@ -202,6 +203,13 @@ export class TableUpdate {
     for (const warning of change.warnings) warn?.(warning);
     this.#request.onReplaced?.(site.out, change.replacedRows);
     return observer.look("manifest");
+  }
+
+  /** Removes files that no reader may use, before their only list is overwritten. */
+  async #removeHalfPublished({ pending }: CommitState): Promise<void> {
+    const isSame = this.#observer.condition((now) => now.isStaged && now.pending?.jobId === pending!.jobId);
+    for await (const { files = [], replaces = [] } of partsOf(this.#site.files, pendingName, pending))
+      await this.#site.removeFiles([...files.map(({ name }) => name), ...replaces].filter(isBelow), isSame);
   }
 
   /** Whether the output has the job's rows, or those that another run has made of the same new files or for the same key. */
