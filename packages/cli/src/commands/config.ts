@@ -36,7 +36,12 @@ function rowOf(setting: Setting, found: FoundSetting | undefined): Row {
   // The path of a webhook is its credential.
   const value = setting.name.endsWith(".notifyUrl") ? "********" : found?.value;
   if (found !== undefined) return { setting: setting.name, value, source: found.source, variable };
-  return { setting: setting.name, value: setting.option.defaultValue ?? null, source: "default", variable };
+  return {
+    setting: setting.name,
+    value: setting.fallback ?? setting.option.defaultValue ?? null,
+    source: "default",
+    variable,
+  };
 }
 
 /** Shows whether a token is set, without revealing it. */

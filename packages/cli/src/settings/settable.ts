@@ -12,6 +12,8 @@ export interface Setting {
   readonly isPath: boolean;
   /** Whether the setting is a list, and the option takes one of its items at a time. */
   readonly isList: boolean;
+  /** The default, if the command applies it itself because it must know whether the option was given. */
+  readonly fallback: unknown;
 }
 
 const byOption = new Map<Option, Setting>();
@@ -26,11 +28,18 @@ export function settable(
     readonly section?: "coordinator" | "worker";
     readonly isPath?: boolean;
     readonly list?: string;
+    readonly fallback?: unknown;
   } = {},
 ): Option {
   const own = about.list ?? option.attributeName();
   const name = about.section === undefined ? own : `${about.section}.${own}`;
-  byOption.set(option, { name, option, isPath: about.isPath ?? false, isList: about.list !== undefined });
+  byOption.set(option, {
+    name,
+    option,
+    isPath: about.isPath ?? false,
+    isList: about.list !== undefined,
+    fallback: about.fallback,
+  });
   return option;
 }
 

@@ -346,8 +346,9 @@ export const clusterVerbs: readonly Verb[] = [
         ),
       ),
       coordinatorDir,
-      ofCoordinator(
+      settable(
         option("--protect-jobs", "let clients cancel, pause and resume only their own jobs (the default)"),
+        { section: "coordinator", fallback: true },
       ),
       option("--no-protect-jobs", "let clients cancel, pause and resume each other's jobs"),
       ...leaderOptions,
