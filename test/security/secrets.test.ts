@@ -2,7 +2,6 @@
 import { randomBytes } from "node:crypto";
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { gunzipSync } from "node:zlib";
 import { beforeEach, expect, it } from "vitest";
 import { freePort } from "../../scripts/free-ports.js";
 import {
@@ -15,6 +14,7 @@ import {
 } from "../harness/fanfold-process.js";
 import { filesBelow } from "../harness/files-below.js";
 import { Replicas } from "../harness/replicas.js";
+import { unpacked } from "../harness/unpacked.js";
 
 const patient = { timeout: 120_000, interval: 500 };
 let dir: string;
@@ -52,19 +52,6 @@ function contentsOf(folder: string): Buffer[] {
       return [];
     }
   });
-}
-
-function unpacked(bytes: Buffer): Buffer[] {
-  const found = [bytes];
-  const magic = Buffer.from([0x1f, 0x8b, 8]);
-  for (let start = bytes.indexOf(magic); start >= 0; start = bytes.indexOf(magic, start + 1)) {
-    try {
-      found.push(...unpacked(gunzipSync(bytes.subarray(start))));
-    } catch {
-      // These three bytes were a coincidence.
-    }
-  }
-  return found;
 }
 
 const sealedIn = (folder: string): number =>
