@@ -11,15 +11,6 @@ const release = builtRelease(earlier);
 const build = later ? builtRelease(later) : root;
 const programs = [...programsOf(release), ...(await commandCalls(release))];
 
-/** The differences that this version intends, by the last release and the program. Each has an upgrade step in the changelog. */
-const breaks: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
-  "5ccc3df1": {
-    "runs and their refusals": [
-      "fanfold config view --json: .coordinator.protectJobs.value was false, and is true",
-    ],
-  },
-};
-
 it("finds the jobs and guides of the release's manual", () => {
   expect(programs.filter(({ name }) => name.startsWith("the job ")).length).toBeGreaterThan(12);
   expect(programs.filter(({ name }) => name.startsWith("the guide ")).length).toBeGreaterThan(2);
@@ -27,5 +18,5 @@ it("finds the jobs and guides of the release's manual", () => {
 
 for (const program of programs)
   it.skipIf(isNarrow && program.isBreadth)(`as in ${earlier}: ${program.name}`, async () => {
-    expect(await compareRuns(program, release, build)).toEqual(breaks[earlier]?.[program.name] ?? []);
+    expect(await compareRuns(program, release, build)).toEqual([]);
   });
