@@ -214,7 +214,7 @@ it("reads only the splits of a source whose versions have changed, and all of a 
   });
 });
 
-it("leaves an async step to its own cache, so that an edit repeats no call, and reuses the stages around it", async () => {
+it("leaves an async step to its own cache, so that a confirmed edit repeats no call, and reuses the stages around it", async () => {
   let calls = 0;
   const server = createServer((request, response) => response.end(`${request.url} ${++calls}`));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -225,6 +225,7 @@ it("leaves an async step to its own cache, so that an edit repeats no call, and 
   );
   const { bytes } = await project.run();
   project.edit("job.ts", "+ word))", "+ String(word)))");
+  project.edit("job.ts", 'version: "1"', 'version: "1", confirmed: true');
   const again = await project.run();
   expect(again.tasks).toEqual({
     words: { reused: 3 },

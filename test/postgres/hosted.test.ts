@@ -172,7 +172,10 @@ describe.skipIf(!hasPostgres).each([
         { shop: "b", item: "x", n: 6 },
       ];
       for (const _night of [1, 2]) await write(byItem, rows);
-      await write({ table: "stock", upsert: true }, [{ id: 2, note: undefined }]);
+      await expect(write({ table: "stock", upsert: true }, [{ id: 2, note: undefined }])).rejects.toThrow(
+        "eraseMissing",
+      );
+      await write({ table: "stock", upsert: true }, [{ id: 2, note: null }]);
       await write(byItem, [{ shop: "a", item: "y" }]);
       await write(byItem, []);
       expect(sql("SELECT shop, item, n, note FROM stock ORDER BY 1, 2")).toBe("a|x|5|kept a|y|2| b|x|6|");
