@@ -38,7 +38,7 @@ export default from(["tea"]).mapAsync("ask", async (text) => {
   appendFileSync("calls", "x");
   count += 1;
   settings.calls++;
-  seen.push(text);
+  seen.push(text === undefined ? "no" + " text" : text);
   const { words } = settings.limits;
   const asked = [prompt, style, settings.model, words, examples.map((each) => each.text), framed(text), process.env.LANGUAGE];
   return { answer: authorization && client.send(clean(asker.ask(asked.join(" ")))) };
@@ -126,6 +126,35 @@ it("goes on after other edits, with another key, and as a job", async () => {
   expect(await script()).toBe(answer);
   expect(await job()).toMatchObject({ exitCode: 0, stderr: "" });
   expect(calls()).toBe(1);
+});
+
+it("sees a value in each of the places where programs keep one", async () => {
+  const { cwd, script } = project();
+  const places = [
+    'class Base { ask() { return "VALUE"; } }\nclass Own extends Base {}\nconst own = new Own(), read = () => own.ask();',
+    'class Own { #prompt; #calls = Math.random(); constructor(p) { this.#prompt = p; } ask() { this.#calls++; return this.#prompt; } }\nconst own = new Own("VALUE"), read = () => own.ask();',
+    'class Own { static prompt; }\nOwn.prompt = "VALUE";\nconst read = () => Own.prompt;',
+    'const own = { get prompt() { return "VALUE"; } }, read = () => own.prompt;',
+    'process.env.MAX_TOKENS = "VALUE";\nconst { env } = process, read = () => env.MAX_TOKENS;',
+    'process.env.MODEL = "VALUE";\nconst need = (name) => process.env[name], read = () => need("MODEL");',
+    'const query = new URLSearchParams({ q: "VALUE" }), read = () => query.get("q");',
+    'const headers = new Headers({ q: "VALUE", authorization: String(Math.random()) }), read = () => headers.get("q");',
+    'const read = promisify((done) => done(null, "VALUE"));',
+    'globalThis.prompt = "VALUE";\nconst apiKey = Math.random(), read = () => apiKey && globalThis.prompt;',
+  ];
+  const run = (value: string) => {
+    const blocks = places.map(
+      (code, n) => `{ ${code.replace("VALUE", value)}
+console.log(String(await from([1]).mapAsync("step${n}", async () => read(), { cache: { version: "1" } }).toArray().catch(({ code }) => code))); }`,
+    );
+    writeFileSync(
+      join(cwd, "script.mjs"),
+      ['import { promisify } from "node:util";', 'import { from } from "fanfold";', ...blocks].join("\n"),
+    );
+    return script();
+  };
+  for (const _again of [1, 2]) expect(await run("old")).toBe("old\n".repeat(places.length));
+  expect(await run("new")).toBe("DOUBTFUL_RESULT\n".repeat(places.length));
 });
 
 it("goes on with a new version, or with the stored results once they are confirmed", async () => {

@@ -12,6 +12,8 @@ export interface OuterUses {
   readonly read: readonly OuterPath[];
   /** The paths that are assigned, or whose object is changed by a method such as `push`. */
   readonly changed: readonly OuterPath[];
+  /** Its string literals. */
+  readonly texts: readonly string[];
 }
 
 const changingMethods = /^(?:push|pop|shift|unshift|splice|set|add|delete|clear|getOrInsert\w*)$/;
@@ -38,17 +40,39 @@ export function outerUsesOf(text: string): OuterUses | undefined {
     shapeWith(isCaptured) {
       const captured = new Set<AnyNode>(outer.filter((node) => isCaptured(nameOf(node))));
       const numbers = new Map<unknown, number>();
-      return JSON.stringify(tree, (key, value: AnyNode) => {
+      return JSON.stringify(tree, (key, value: AnyNode | undefined) => {
         if (["start", "end", "raw", "shorthand"].includes(key)) return undefined;
         if (key === "id" && value === (tree as { id?: AnyNode }).id) return null;
-        const named = declarations.get(value) ?? (captured.has(value) ? nameOf(value) : undefined);
-        if (named !== undefined) return numbers.get(named) ?? numbers.set(named, numbers.size).get(named);
+        if (
+          value?.type === "UnaryExpression" &&
+          value.operator === "void" &&
+          value.argument.type === "Literal"
+        )
+          return "undefined";
+        if (value?.type === "Identifier" && value.name === "undefined" && key !== "key" && key !== "property")
+          return "undefined";
+        const text = textOf(value);
+        if (text !== undefined) return `"${text}`;
+        const named = value && (declarations.get(value) ?? (captured.has(value) ? nameOf(value) : undefined));
+        if (named) return numbers.get(named) ?? numbers.set(named, numbers.size).get(named);
         return typeof value === "bigint" ? `${value}n` : value;
       });
     },
     read: uses.flatMap(({ paths, isChanged }) => (isChanged ? [] : paths)),
+    texts: nodes.flatMap((node) => textOf(node) ?? []),
     changed: uses.flatMap(({ paths, isChanged }) => (isChanged ? paths : [])),
   };
+}
+
+/** Returns the value of a string literal, or of a sum of such literals, which a bundler joins. */
+function textOf(node: AnyNode | undefined): string | undefined {
+  if (node?.type === "Literal") return typeof node.value === "string" ? node.value : undefined;
+  if (node?.type === "TemplateLiteral" && node.expressions.length === 0)
+    return node.quasis[0]!.value.cooked ?? undefined;
+  if (node?.type !== "BinaryExpression" || node.operator !== "+") return undefined;
+  const right = textOf(node.right);
+  const left = right === undefined ? undefined : textOf(node.left);
+  return left === undefined ? undefined : left + right;
 }
 
 function nameOf(node: AnyNode): string {
@@ -90,6 +114,7 @@ function isTarget(node: AnyNode, parent: AnyNode | undefined): boolean {
 
 function keyOf(key: AnyNode, isComputed: boolean): string | undefined {
   if (key.type === "Literal") return String(key.value);
+  if (key.type === "PrivateIdentifier") return `#${key.name}`;
   return !isComputed && key.type === "Identifier" ? key.name : undefined;
 }
 

@@ -21,7 +21,10 @@ interface Inspected {
 
 /** Hashing more values would delay every task. */
 const valuesMax = 200_000;
-const secretName = /KEY|TOKEN|SECRET|PASSWORD|CREDENTIAL|AUTH/i;
+const secretVariable = /(?:KEY|KEY_ID|TOKEN|SECRET|PASSWORD|CREDENTIALS)$/i;
+const secretMember = /(?:api.?key|secret|password|(?:access|auth|api|bearer).?token|authorization)$/i;
+/** A wrapper such as `promisify` has few variables, unlike the module of a package. */
+const wrapperVariablesMax = 16;
 /** A shorter value, such as `1` or `true`, may be part of any text. */
 const secretCharsLeast = 8;
 
@@ -31,7 +34,7 @@ export function stepFingerprint(functions: readonly unknown[]): Fingerprint | un
   if (hidden === undefined) return undefined;
   try {
     const walk = new Walk(hidden, functions);
-    // A function that is reached late may change a value that was read early, so the first walk only finds the state.
+    // A function that is reached late may change a value that was read early, so the first walk only finds such facts.
     walk.run();
     return walk.run();
   } finally {
@@ -45,7 +48,7 @@ class Walk {
   readonly #roots: readonly unknown[];
   readonly #inspected = new Map<object, Inspected>();
   readonly #secrets = Object.entries(process.env).flatMap(([name, value = ""]) =>
-    secretName.test(name) && value.length >= secretCharsLeast ? value : [],
+    secretVariable.test(name) && value.length >= secretCharsLeast ? value : [],
   );
   /** The state that the functions change: variables, members of `this`, and members by their object. */
   readonly #state = {
@@ -57,6 +60,8 @@ class Walk {
   #numbers = new Map<object, number>();
   #names = new Set<string>();
   #values = 0;
+  /** Set if a function reads environment variables by names that it is given. */
+  #readsAnyVariable = false;
 
   constructor(hidden: HiddenState, roots: readonly unknown[]) {
     this.#hidden = hidden;
@@ -93,15 +98,27 @@ class Walk {
       const given = Array.from((slots.get("[[BoundArgs]]") ?? []) as ArrayLike<unknown>);
       for (const part of [slots.get("[[TargetFunction]]"), slots.get("[[BoundThis]]"), ...given])
         this.#add(part);
-      return;
+    } else if (this.#roots.includes(f) || this.#users.has(f)) this.#readOwnFunction(f);
+    else {
+      const [scope] = scopesIn(this.#hidden.of(f));
+      const held = scope?.description.startsWith("Closure") ? Object.values(scope.object) : [];
+      for (const value of held.length > wrapperVariablesMax ? [] : held)
+        if (typeof value === "function" && this.#users.has(value)) this.#add(value);
     }
-    if (!this.#roots.includes(f) && !this.#users.has(f)) return;
+  }
+
+  #readOwnFunction(f: object): void {
     const { text, uses, scopes } = this.#inspect(f);
     const scopeOf = (name: string): Scope["object"] | undefined =>
       scopes.find(({ object }) => Object.hasOwn(object, name))?.object;
     this.#hash.update(uses?.shapeWith((name) => scopeOf(name) !== undefined) ?? text);
     for (const path of uses?.changed ?? []) this.#noteChange(path, scopeOf(path[0]));
     for (const path of uses?.read ?? []) this.#readPath(path, scopeOf(path[0]));
+    for (const name of this.#readsAnyVariable ? (uses?.texts ?? []) : [])
+      if (Object.hasOwn(process.env, name)) this.#readVariable(name);
+    // A class does not capture the one that it extends.
+    if (typeof Object.getPrototypeOf(f) === "function") this.#add(Object.getPrototypeOf(f));
+    for (const holder of [f, memberOf(f, "prototype") ?? {}]) this.#readMembers(holder, Object.keys(holder));
   }
 
   #inspect(f: object): Inspected {
@@ -124,36 +141,43 @@ class Walk {
   }
 
   #readPath([name, ...members]: OuterPath, scope: Scope["object"] | undefined): void {
-    if (
-      name === "process" &&
-      members[0] === "env" &&
-      members[1] !== undefined &&
-      !secretName.test(members[1])
-    ) {
-      this.#names.add(`process.env.${members[1]}`);
-      this.#add(process.env[members[1]]);
-    }
-    if (scope === undefined || this.#state.variables.has(name)) return;
-    let [value, shown] = [scope[name], name];
+    if (this.#state.variables.has(name) || secretMember.test(name)) return;
+    if (scope === undefined && !["process", "globalThis"].includes(name)) return;
+    let [value, shown] = [scope ? scope[name] : Reflect.get(globalThis, name), name];
     for (const member of members) {
-      if (this.#isState(value, member)) return;
-      const next = memberOf(value, member);
-      // A method may read any member of its object.
-      const isData = typeof next !== "function" || !/\bthis\b/.test(Function.prototype.toString.call(next));
-      if (!this.#isOpen(value) || !isData || (next === undefined && member in (value as object))) break;
+      if (value === process.env) this.#readVariable(member);
+      if (value === process.env || this.#isLeftOut(value, member)) return;
+      const isGlobal = value === globalThis || (value === process && ["env", "argv"].includes(member));
+      const next = isGlobal ? Reflect.get(value as object, member) : memberOf(value, member);
+      // A method or a getter may read any member of its object.
+      const usesThis = typeof next === "function" && /\bthis\b/.test(Function.prototype.toString.call(next));
+      if (
+        !isGlobal &&
+        (!this.#isOpen(value) || usesThis || (next === undefined && member in (value as object)))
+      )
+        break;
       [value, shown] = [next, `${shown}.${member}`];
     }
+    if (value === process.env) this.#readsAnyVariable = true;
     if (Object(value) !== value || this.#isOpen(value)) this.#names.add(shown);
-    this.#add(value);
+    // The first two arguments are the paths of Node and of the program.
+    this.#add(value === process.argv ? String(process.argv.slice(2)) : value);
   }
 
-  #isState(object: unknown, key: string): boolean {
-    return this.#state.members.get(object)?.has(key) === true || this.#state.fields.has(key);
+  #readVariable(name: string): void {
+    if (secretVariable.test(name)) return;
+    this.#names.add(`process.env.${name}`);
+    this.#add(process.env[name]);
+  }
+
+  #isLeftOut(object: unknown, key: string): boolean {
+    const { members, fields } = this.#state;
+    return members.get(object)?.has(key) === true || fields.has(key) || secretMember.test(key);
   }
 
   /** Whether the members of a value are the user's data: it is a plain object, an array, or an instance of the user's class. */
   #isOpen(value: unknown): boolean {
-    if (typeof value !== "object" || value === null || types.isProxy(value) || value === process.env)
+    if (typeof value !== "object" || value === null || types.isProxy(value) || isOfRuntime(value))
       return false;
     const made = memberOf(Object.getPrototypeOf(value), "constructor");
     if (typeof made !== "function" || Array.isArray(value)) return true;
@@ -162,19 +186,52 @@ class Walk {
 
   #readObject(object: object): void {
     this.#hash.update(";");
-    if (types.isMap(object) || types.isSet(object))
-      for (const entry of object.entries()) for (const part of entry) this.#add(part);
-    else if (types.isDate(object)) this.#add(object.getTime());
+    if (types.isProxy(object)) return;
+    if (
+      types.isMap(object) ||
+      types.isSet(object) ||
+      object instanceof URLSearchParams ||
+      isHeaders(object)
+    ) {
+      for (const [key, value] of object.entries())
+        if (typeof key !== "string" || !secretMember.test(key))
+          for (const part of [key, value]) this.#add(part);
+    } else if (types.isDate(object)) this.#add(object.getTime());
     else if (types.isRegExp(object) || object instanceof URL) this.#add(String(object));
     else if (ArrayBuffer.isView(object))
       this.#hash.update(new Uint8Array(object.buffer, object.byteOffset, object.byteLength));
     else if (this.#isOpen(object)) {
+      this.#readMembers(object, Object.keys(object));
       const made = memberOf(Object.getPrototypeOf(object), "constructor");
-      if (typeof made === "function" && !isNative(made)) this.#add(made);
-      for (const key of Object.keys(object))
-        if (!this.#isState(object, key)) for (const part of [key, memberOf(object, key)]) this.#add(part);
+      if (typeof made !== "function" || isNative(made)) return;
+      this.#add(made);
+      if (!this.#hasPrivateFields(made)) return;
+      for (const [key, value] of this.#hidden.of(object))
+        if (key.startsWith("#") && !this.#isLeftOut(object, key)) this.#add(value);
     }
   }
+
+  #hasPrivateFields(made: unknown): boolean {
+    if (typeof made !== "function" || isNative(made) || !this.#users.has(made)) return false;
+    return /\.#\w/.test(this.#inspect(made).text) || this.#hasPrivateFields(Object.getPrototypeOf(made));
+  }
+
+  #readMembers(object: object, keys: readonly string[]): void {
+    for (const key of keys) {
+      if (this.#isLeftOut(object, key)) continue;
+      const { value, get } = Object.getOwnPropertyDescriptor(object, key)!;
+      for (const part of [key, get ?? value]) this.#add(part);
+    }
+  }
+}
+
+function isOfRuntime(value: object): boolean {
+  return value === process.env || value === process || value === globalThis;
+}
+
+/** Goes by the name, because reading the global `Headers` would load the code of `fetch`. */
+function isHeaders(value: object): value is Headers {
+  return Object.prototype.toString.call(value) === "[object Headers]";
 }
 
 function isNative(f: object): boolean {
