@@ -54,7 +54,7 @@ it("the cache of a job is closed at the run after its output was closed", async 
     ].map(modeOf);
   };
   expect(await modesAfterRun()).toEqual([0o755, 0o755]);
-  chmodSync(join(cwd, "out"), 0o700);
+  chmodSync(join(cwd, "out", "result"), 0o700);
   writeFileSync(join(cwd, "in.jsonl"), '{"n":2}\n');
   expect(await modesAfterRun()).toEqual([0o700, 0o700]);
 });

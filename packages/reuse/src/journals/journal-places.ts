@@ -1,5 +1,5 @@
 /** Decides where the journals of a job's async steps are stored, and how they are written. */
-import { mkdirSync, statSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { JournalFolder, Journals } from "@fanfold/dataflow";
 import { closeLike, isInStore, objectLocation, objectPlaceOf, resolveLocation } from "@fanfold/stores";
@@ -36,8 +36,7 @@ export function protectCache(cacheDir: string, name: string, out: string | null 
       mode: onDisk && dirname(onDisk) === dirname(cacheDir) ? 0o777 : 0o700,
     });
     mkdirSync(join(cacheDir, name), { recursive: true });
-    const output = onDisk && statSync(onDisk, { throwIfNoEntry: false });
-    if (output) closeLike(output, join(cacheDir, name));
+    if (onDisk) closeLike(onDisk, join(cacheDir, name));
   } catch {
     // A cache that cannot be changed may still be read. The first write reports the problem.
   }

@@ -12,11 +12,14 @@
  * output, but there is never a mixture. With a `mode`, the output is updated in place: see `table-update.ts`.
  * A folder that a rename cannot replace is filled instead: see `filled-folder.ts`.
  */
+
 import { existsSync, statSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
+import { skippedOutputName } from "@fanfold/records";
 import {
+  closeLike,
   entriesIn,
   garbageRemoval,
   includesJob,
@@ -158,6 +161,7 @@ export class Publication {
     // Keep the permissions that the user has given the existing folders.
     for (const name of this.#request.outputNames ?? [])
       unlessGone(() => takeAccessOf(statSync(join(out, name)), join(this.#folder, name)));
+    unlessGone(() => closeLike(out, join(this.#folder, skippedOutputName)));
     unlessGone(() => takeAccessOf(stats, this.#folder));
     // An empty output folder need not be moved aside. The final rename replaces it, and fails if it is no
     // longer empty.

@@ -92,9 +92,9 @@ export function prepareStaging(out: string, jobId: string): string {
   makeFolders(staging);
   // Look the output up now, so that a name which is too long, or has characters that the file system refuses,
   // fails before the job runs.
-  const stats = targetStats(out);
+  targetStats(out);
   try {
-    if (stats !== undefined) closeLike(stats, staging);
+    closeLike(out, staging);
   } catch (error) {
     throw outputError(staging, error);
   }
