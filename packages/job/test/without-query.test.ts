@@ -3,6 +3,10 @@ import { FanfoldError } from "../src/errors/fanfold-error.js";
 import { hideQueries, shownJson } from "../src/errors/without-query.js";
 
 it.each([
+  [
+    "https://h/a?as=attachment; filename=my a.csv&sig=k and https://h/b?x=1&y=2 fail",
+    "https://h/a?… and https://h/b?… fail",
+  ],
   ["cannot read https://h/a.csv?sig=k: it is gone", "cannot read https://h/a.csv?…: it is gone"],
   ["http://h:1/a?k:12: bad row (http://h/b?k).", "http://h:1/a?…:12: bad row (http://h/b?…)."],
   ["{ url: 'https://h/a?name*=UTF-8''a.csv&sig=k' }", "{ url: 'https://h/a?…' }"],

@@ -6,10 +6,10 @@ export function withoutQuery(location: string, text: string = location): string 
 
 /**
  * A URL and its query, in a text. A path may have spaces only before a query with a name, so that a question in prose is none.
- * The query leaves out a line number and the punctuation that follow it.
+ * The query may have spaces up to its last parameter. It leaves out a line number and the punctuation that follow it.
  */
 const urlWithQuery =
-  /(https?:\/\/(?:[^\s?"]{1,2000}|[^\n?"]{1,2000}(?=\?[\w.-]+=)))\?[^\s"]+?(?=(?::\d{1,12}){0,2}[:;,.')\]}>\\]{0,8}(?:[\s"]|$))/gi;
+  /(https?:\/\/(?:[^\s?"]{1,2000}|[^\n?"]{1,2000}(?=\?[\w.-]+=)))\?(?:(?:(?!\shttps?:\/\/)[^\n"]){1,2000}&(?=[\w.-]+=))?[^\s"]+?(?=(?::\d{1,12}){0,2}[:;,.')\]}>\\]{0,8}(?:[\s"]|$))/gi;
 
 /** Replaces the query of every URL in a text by `?…`. Any query may be a credential, as that of a signed URL is. */
 export function hideQueries(text: string): string {
