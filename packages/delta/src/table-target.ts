@@ -179,7 +179,9 @@ export class TableTarget {
     if (!force && mode === undefined)
       throw this.#refusal(
         "OUTPUT_EXISTS",
-        withFlags`already exists. To add to it, use --mode append or --mode replace-partitions. To replace its rows, use --force`,
+        this.isMerged
+          ? withFlags`already exists. To merge into it, use --mode append. To replace its rows, use --force`
+          : withFlags`already exists. To add to it, use --mode append or --mode replace-partitions. To replace its rows, use --force`,
       );
     const lacking = lacksToWrite(snapshot);
     if (lacking !== undefined)
