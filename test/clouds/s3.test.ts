@@ -383,7 +383,7 @@ describe.skipIf(s3Problem !== undefined)("a job with its data on S3", () => {
           hours: rows,
           feather: rows,
         });
-        await run("sparse-rows.ts", "sparse", "--mode", "replace-partitions");
+        await run("sparse-rows.ts", "sparse", "--mode", "replace-partitions", "--max-deleted", "1");
         await run("sparse-rows.ts", "sparse", "--mode", "append");
         const twice = rows.flatMap((row) => [row, row]);
         expect(await tablesIn(await downloaded("sparse/"))).toEqual({

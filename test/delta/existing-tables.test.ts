@@ -86,7 +86,10 @@ describe.each(["none", "name", "id"])("a table with the column mapping %s", (mod
       delta({ fields: { id: "int32", tiny: "int32?" }, update: "id" }),
     );
     expect(await all()).toEqual(["2 2 127", "3 3 127", "4 -128 127"]);
-    await from([rowOf(5)]).save(path, delta({ fields, partitionBy }), { mode: "replace-partitions" });
+    await from([rowOf(5)]).save(path, delta({ fields, partitionBy }), {
+      mode: "replace-partitions",
+      maxDeleted: 1,
+    });
     expect(await all()).toEqual(["5 -128 127"]);
     for (let id = 6; id < 15; id++)
       await from([rowOf(id)]).save(path, delta({ fields, partitionBy, compact: true }), append);

@@ -121,7 +121,7 @@ const { request } = http;
 http.request = (url, ...rest) => /destination=[^&]*_SUCCESS/.test(url) ? process.kill(process.pid, "SIGKILL") : request(url, ...rest);`,
     );
     const night = (input: string, env = {}) =>
-      place.start([input, "--out", "hdfs:///lake", "--mode", "replace-partitions"], {
+      place.start([input, "--out", "hdfs:///lake", "--mode", "replace-partitions", "--max-deleted", "1"], {
         ...command,
         args: [],
         env: { ...command.env, ...env },
@@ -148,9 +148,9 @@ export default definePipeline({ name: "sparse", inputs: { rows: jsonLines() }, p
         "b.jsonl": '{"day":"tue","id":2,"note":"gift"}\n',
       };
       const place = new JobPlace({ code, inputs });
-      for (const mode of ["append", "replace-partitions"])
+      for (const mode of [["append"], ["replace-partitions", "--max-deleted", "1"]])
         await resultOf(
-          place.start(["in", "--out", "hdfs:///sparse/out", "--mode", mode], { ...command, args: [] }),
+          place.start(["in", "--out", "hdfs:///sparse/out", "--mode", ...mode], { ...command, args: [] }),
         );
       await cluster.fs("-get", "/sparse/out", join(place.dir, "there"));
       expect(await rowsOfOneSchema(join(place.dir, "there"))).toEqual([

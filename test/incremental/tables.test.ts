@@ -1,5 +1,5 @@
 /** Incremental runs on inputs and outputs other than plain files on a disk. */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { fileURLToPath } from "node:url";
@@ -220,6 +220,9 @@ it("keeps input, output and cache in a custom store", { tags: "breadth" }, async
   await run();
   put("b", "3\n");
   expect(await run()).toEqual({ "file changed": 1, reused: 1 });
-  const written = readFileSync(project.at("shelf/results/objects/out%2Frows%2Fpart-00001.jsonl"), "utf8");
+  const objects = project.at("shelf/results/objects");
+  const names = readdirSync(objects).filter((name) => /^out%2Frows%2Fpart-\w+-00001\.jsonl$/.test(name));
+  expect(names).toHaveLength(1);
+  const written = readFileSync(`${objects}/${names[0]}`, "utf8");
   expect([written.slice(128), existsSync(project.at(".fanfold-cache"))]).toEqual(["3\n", false]);
 });

@@ -196,14 +196,14 @@ describe("runJob on a cluster that stays", () => {
 
 describe("input without data", () => {
   it.each([
-    ["is an empty folder", null],
+    ["is a folder with only _SUCCESS", null],
     ["is an empty file", ""],
     ["is one empty line", "\n"],
     ["has no record of which anything is emitted", "1 2\n3\n"],
   ])("gives empty partitions, and success, when it %s", async (_what, text) => {
     const folder = join(dir, "inputs");
     mkdirSync(folder);
-    if (text !== null) writeFileSync(join(folder, "input.txt"), text);
+    writeFileSync(join(folder, text === null ? "_SUCCESS" : "input.txt"), text ?? "");
     const out = join(dir, "out");
     const run = await runJob(jobUrl("word-count"), { inputs: folder, out, reducers: 3, inline: true });
     const { files } = await run.result();

@@ -104,10 +104,10 @@ result = [str(type) for kind in ["parquet", "arrow"] for file in ds.dataset(f"{p
   );
 });
 
-it("an input without files, or with only empty ones, causes a warning", async () => {
+it("an input without files fails, and one with only empty ones causes a warning", async () => {
   const project = new Project().define("jsonLines()", "a: rows");
   mkdirSync(join(project.input, "today"), { recursive: true });
-  expect(warningsOf(await project.run())).toContain(`${project.input} has no files`);
+  await expect(project.run()).rejects.toThrow(`${project.input} has no files`);
   expect(warningsOf(await project.runOn([]))).toContain("all its files are empty");
   expect(warningsOf(await project.runOn([1]))).toBe("");
 });

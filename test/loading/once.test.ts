@@ -85,15 +85,13 @@ describe.skipIf(!hasReaders).each(["files", "delta"] as const)("an output of %s"
     expect(await ids()).toEqual([1, 5]);
   });
 
-  it("names a partition that shrinks to a fraction, but not one that is corrected", async () => {
+  it("refuses a partition that shrinks to a fraction, but not one that is corrected", async () => {
     const { save } = newTable();
     const replace = (count: number) =>
       save(rowsOf(1, [...Array(count).keys()]), { mode: "replace-partitions", onWarning() {} });
     await replace(100);
     expect(await replace(60)).toMatchObject({ warnings: [], counters: { "replaced rows": 100 } });
-    expect((await replace(1)).warnings).toEqual([
-      expect.stringMatching(/day=2026-03-01.* had 60 rows, .* with 1\./),
-    ]);
+    await expect(replace(1)).rejects.toThrow(/day=2026-03-01.* has 60 rows, .* with 1\./);
   });
 });
 

@@ -76,7 +76,11 @@ it("appends to and replaces the folders of a table in a script, on a disk and in
     for (const out of [join(tempFolder(), "out"), "s3://bucket/sized"]) {
       const save = async (shops: string, mode?: "append" | "replace-partitions"): Promise<string[]> => {
         const given = from([...shops].map((shop, id) => ({ id, shop })));
-        await given.save(out, inFolders(["shop"], parquet()), { rowsPerFile: 2, ...(mode && { mode }) });
+        await given.save(out, inFolders(["shop"], parquet()), {
+          rowsPerFile: 2,
+          ...(mode && { mode }),
+          ...(mode === "replace-partitions" && { maxDeleted: 1 }),
+        });
         const paths = await from(out, inFolders(["shop"], parquet()))
           .withPath()
           .toArray();

@@ -62,14 +62,12 @@ describe("a table in folders", () => {
     await expect(written(format, [{ day, n: 1 }])).rejects.toThrow(message);
   });
 
-  test("warns if only chooses no file", async () => {
+  test("fails if only chooses no file", async () => {
     const inputs = [await written(inFolders(["date"], csv()), sales)];
     const { reader } = inFolders(["date"], csv(), { only: { date: ["21.12.2026"] } });
-    const warn = vi.fn();
-    await planSplits({ inputs, reader, splitBytes: undefined, warn });
-    expect(warn.mock.calls).toEqual([
-      [{ code: "INPUT_EMPTY", text: 'inFolders: the "only" option selects no files by date' }],
-    ]);
+    await expect(planSplits({ inputs, reader, splitBytes: undefined })).rejects.toThrow(
+      'has no files in the folders that "only" selects: {"date":["21.12.2026"]}',
+    );
   });
 
   test("warns of a column that no row has", async () => {

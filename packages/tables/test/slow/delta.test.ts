@@ -61,7 +61,12 @@ describe.skipIf(!hasPython(["deltalake", "pyarrow", "pyroaring"], "Delta Lake"))
             note: ids % 3 === 0 ? undefined : `note ${ids}`,
           }));
           if (by === "append" || by === "replace-partitions" || by === "force")
-            await writeTable(path, writer, rows, by === "force" ? { force: true } : { mode: by });
+            await writeTable(
+              path,
+              writer,
+              rows,
+              by === "force" ? { force: true } : { mode: by, maxDeleted: 1 },
+            );
           else {
             const code = {
               "their append": `${toArrow}\nwrite_deltalake(path, data, mode="append")`,
