@@ -91,6 +91,26 @@ it("the health check finds each daemon by its data folder, and a revoked worker 
   expect((await fanfold(["health", "--data-dir", "w"], placeOf())).exitCode).toBe(3);
 });
 
+it("a revoked worker that is given a new invitation is told to use an empty folder, and a valid one restarts", async () => {
+  const coordinator = await init();
+  await stop(await startWorker());
+  const line = `join ${address} --token-file invitation --slots 1 --data-dir`;
+  await stop(coordinator);
+  const waiting = new FanfoldProcess(`${line} w`.split(" "), placeOf());
+  await waiting.printed(/worker is connecting/);
+  await start("join --data-dir a");
+  await waiting.printed(/worker is up/);
+  await stop(waiting);
+  await stop(await start(`${line} w`));
+
+  await succeed("cluster revoke w");
+  writeFileSync(join(dir, "invitation"), await succeed("cluster invite --name w"));
+  const refused = await fanfold(`${line} w`.split(" "), placeOf());
+  expect(refused.exitCode).not.toBe(0);
+  expect(refused.stderr).toMatch(/already joined as w.*revoked.*use an empty --data-dir/);
+  await start(`${line} empty`);
+});
+
 it("a worker changes to a new connection when its certificate is renewed, without losing the old one first", async () => {
   const coordinator = await init(" --cert-ttl 20s");
   const worker = await startWorker();

@@ -25,7 +25,7 @@ import {
   parseInvitation,
 } from "../joining/invitation-text.js";
 import { addressTowards, chosenOptions } from "../joining/joined-daemon.js";
-import { hasExpired } from "../joining/renewal.js";
+import { hasExpired, renew } from "../joining/renewal.js";
 import { type Address, defaultListen, parseListen, urlOf } from "../option-values.js";
 import { coordinator } from "./coordinator.js";
 import { worker } from "./worker.js";
@@ -96,8 +96,10 @@ export async function joinCluster(
     return folder.identity !== undefined && (folder.identity.role === "coordinator" || !hasExpired(folder));
   };
   // Do not read the invitation if the folder has already joined, because its file may have been deleted since.
-  if (options.dataDir !== undefined && isReady(options.dataDir) && tokenFile !== "-")
+  if (options.dataDir !== undefined && isReady(options.dataDir) && tokenFile !== "-") {
+    if (tokenFile !== undefined) await assertNotRevoked(options.dataDir);
     return await runDaemon(options.dataDir, options);
+  }
   if (address === undefined) return await runDaemon(options.dataDir ?? onlyJoinedFolder(), options);
   const invitation = await readInvitation(tokenFile);
   const { role } = invitation;
@@ -117,8 +119,29 @@ export async function joinCluster(
       "FOLDER_MISMATCH",
       `${dataDir} has joined another cluster, or in another role. Use an empty --data-dir.`,
     );
-  if (!isReady(dataDir)) await admitDaemon({ url: coordinatorUrl(address), invitation, dataDir }, options);
+  if (isReady(dataDir)) await assertNotRevoked(dataDir);
+  else await admitDaemon({ url: coordinatorUrl(address), invitation, dataDir }, options);
   await runDaemon(dataDir, options);
+}
+
+/**
+ * A worker that has joined does not use an invitation, or a restart could undo its revocation. A renewal shows whether the
+ * cluster still accepts it. If no coordinator answers, the worker starts, and waits for one. @throws `FOLDER_MISMATCH`
+ */
+async function assertNotRevoked(dataDir: string): Promise<void> {
+  const folder = IdentityFolder.of(dataDir);
+  const { role, name, coordinators } = folder.identity!;
+  if (role !== "worker") return;
+  await renew(folder, coordinators).catch((cause: unknown) => {
+    // The same code says that an address is no longer a coordinator's, which must not stop the worker.
+    const isRefused = cause instanceof FanfoldError && cause.code === "UNAUTHORIZED";
+    if (!isRefused || !cause.message.includes("revoked")) return;
+    throw new FanfoldError(
+      "FOLDER_MISMATCH",
+      `${dataDir} has already joined as ${name}, and the cluster refuses it: ${cause.message} To join with a new invitation, use an empty --data-dir.`,
+      { cause },
+    );
+  });
 }
 
 async function admitDaemon(
