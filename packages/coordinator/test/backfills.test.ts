@@ -117,6 +117,8 @@ describe("a backfill", () => {
     await cluster.settle();
     await expect(cluster.backfill("load", "2027-05-31", "2027-05-31")).rejects.toThrow("does not know which");
     await cluster.set("report", ["replacesAll"], { after: "load" });
+    await cluster.act("load", "run");
+    await cluster.settle();
     await expect(cluster.backfill("load", "2027-06-02", "2027-06-02")).rejects.toThrow(
       "report, which follows load, replaces a whole output",
     );

@@ -7,6 +7,7 @@ import { Cluster, hourMs, minuteMs, specOf } from "./scheduled-cluster.js";
 type Kind = [name: string, effects: OutputEffect[], options: Partial<SpecOptions>];
 
 const mode = "replace-partitions";
+const byHand = { kind: "byHand", revision: "any", nextMs: null } as const;
 const overwriting: Kind[] = [
   ["replaces a whole output", ["replacesAll"], { force: true, period: "day" }],
   ["replaces a whole output", ["replacesAll"], { force: true }],
@@ -89,6 +90,114 @@ describe("a retry of a failed day", () => {
     expect(refusalOf(cluster, retryOf(cluster, old!))).toContain("add --yes");
   });
 });
+
+describe.each<Kind>([
+  ["--force", ["replacesAll"], { force: true, period: "day" }],
+  ["an upsert", [], { mode: "append", dependsOnOrder: true, period: "day" }],
+])("an unconfirmed backfill of %s", (_, effects, options) => {
+  const backfill = (cluster: Cluster): Promise<unknown> =>
+    cluster.backfill("load", "2027-05-20", "2027-05-21");
+  const startedIn = (cluster: Cluster, name = "load"): string[] =>
+    (cluster.started[name] ?? []).map((time) => time.slice(0, 5));
+  async function drain(cluster: Cluster): Promise<void> {
+    cluster.changeLeader();
+    for (let round = 0; round < 4; round += 1) await cluster.settle();
+  }
+
+  it("runs if no later day is published, and before a regular run", async () => {
+    const cluster = await scheduled(effects, options);
+    await days(cluster, "fails");
+    await backfill(cluster);
+    cluster.nowMs += 24 * hourMs;
+    await drain(cluster);
+    expect(startedIn(cluster)).toEqual(["06-01", "05-20", "05-21", "06-02"]);
+  });
+
+  it("is refused while a later day runs or waits, and runs once it is confirmed", async () => {
+    const cluster = await scheduled(effects, options, hourMs);
+    cluster.nowMs += 24 * hourMs;
+    const [running] = await cluster.tick();
+    await expect(backfill(cluster)).rejects.toThrow(/changes of 2027-06-01.*add --yes/);
+    cluster.end(running!, "fails");
+    await expect(backfill(cluster)).rejects.toThrow(/changes of 2027-06-01.*add --yes/);
+    cluster.nowMs += minuteMs;
+    await drain(cluster);
+    await cluster.backfill("load", "2027-05-20", "2027-05-20", { isConfirmed: true });
+    await drain(cluster);
+    expect(startedIn(cluster)).toEqual(["06-01", "06-01", "05-20"]);
+  });
+
+  it("is refused after the schedule was deleted and submitted again", async () => {
+    const cluster = await scheduled(effects, options);
+    await days(cluster, "succeeds");
+    await cluster.act("load", "delete");
+    await cluster.set("load", effects, { options });
+    await expect(backfill(cluster)).rejects.toThrow(/changes of 2027-06-01.*add --yes/);
+    await cluster.set("elsewhere", effects, { options });
+    await cluster.backfill("elsewhere", "2027-05-20", "2027-05-20");
+  });
+
+  it("is not overtaken by a run by hand while it is paused", async () => {
+    const cluster = await scheduled(effects, options);
+    await cluster.act("load", "pause");
+    await backfill(cluster);
+    await expect(cluster.act("load", "run")).rejects.toThrow("fanfold schedules cancel load");
+    await cluster.act("load", "resume");
+    await drain(cluster);
+    await cluster.act("load", "run");
+    expect(startedIn(cluster)).toEqual(["05-20", "05-21", "05-31"]);
+  });
+
+  it("misses its days once a later one was retried", async () => {
+    const cluster = await scheduled(effects, options);
+    const [failed] = await days(cluster, "fails");
+    await backfill(cluster);
+    const { spec } = cluster.table.job(failed!)!;
+    cluster.apply({ type: "jobSubmitted", jobId: "again", atMs: cluster.nowMs, spec, run: byHand });
+    await drain(cluster);
+    expect(await cluster.calendar("load")).toEqual(["05-20 missed", "05-21 missed", "06-01 succeeded"]);
+  });
+
+  it("does not try a day again after its next day", async () => {
+    const cluster = await scheduled(effects, options, hourMs);
+    await backfill(cluster);
+    cluster.end((await cluster.tick())[0]!, "fails");
+    await drain(cluster);
+    cluster.nowMs += minuteMs;
+    await drain(cluster);
+    expect(await cluster.calendar("load")).toEqual(["05-20 failed", "05-21 succeeded"]);
+  });
+
+  it("does not undo a later day in a follower", async () => {
+    const cluster = await scheduled([], { period: "day" });
+    await cluster.set("report", effects, { after: "load", options });
+    cluster.nowMs += 24 * hourMs;
+    await cluster.tick();
+    await expect(backfill(cluster)).rejects.toThrow(/report, which follows load.*add --yes/);
+    await cluster.settle("fails");
+    await backfill(cluster);
+    const schedule = { name: "report", dueMs: Date.parse("2027-06-01"), period: "2027-06-01" };
+    const spec = { ...specOf("report", effects, options), schedule };
+    cluster.apply({ type: "jobSubmitted", jobId: "now", atMs: cluster.nowMs, spec, run: byHand });
+    await drain(cluster);
+    expect(await cluster.calendar("report")).toEqual(["05-20 missed", "05-21 missed", "06-01 succeeded"]);
+  });
+});
+
+it.each(harmless)(
+  "a backfill goes with a later day in any order if the schedule %s",
+  async (_, effects, options) => {
+    const cluster = await scheduled(effects, options);
+    await cluster.backfill("load", "2027-05-21", "2027-05-21");
+    await cluster.act("load", "run");
+    await cluster.backfill("load", "2027-05-20", "2027-05-20");
+    await cluster.settle();
+    expect(cluster.started["load"]!.slice(1)).toEqual([
+      expect.stringContaining("05-20"),
+      expect.stringContaining("05-21"),
+    ]);
+  },
+);
 
 describe("a job without a schedule, whose output a later job has written", () => {
   function after(first: Partial<SpecOptions>, later: Partial<JobSpec>, options = first): Cluster {
@@ -203,8 +312,7 @@ describe("a run that the schedule starts itself", () => {
       ...specOf("load", ["replacesAll"], { period: "day" }),
       schedule: { name: "load", dueMs: Date.parse("2027-06-03"), period: "2027-06-03" },
     };
-    const run = { kind: "byHand", revision: "any", nextMs: null } as const;
-    cluster.apply({ type: "jobSubmitted", jobId: "now", atMs: cluster.nowMs, spec, run });
+    cluster.apply({ type: "jobSubmitted", jobId: "now", atMs: cluster.nowMs, spec, run: byHand });
     cluster.end("now");
     for (let round = 0; round < 3; round += 1) await cluster.settle();
     expect(await cluster.calendar("load")).toEqual(["06-01 succeeded", "06-02 missed", "06-03 succeeded"]);

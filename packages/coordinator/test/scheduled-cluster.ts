@@ -114,7 +114,7 @@ export class Cluster {
     return (await this.#service.request({ ...request, backfill: { from, to, isConfirmed } }, ann))[0]!;
   }
 
-  act(name: string, action: "pause" | "resume" | "cancel" | "run"): Promise<ScheduleSummary[]> {
+  act(name: string, action: "pause" | "resume" | "cancel" | "run" | "delete"): Promise<ScheduleSummary[]> {
     return this.#service.request({ type: "changeSchedule", name, action }, ann);
   }
 

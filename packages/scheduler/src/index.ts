@@ -57,6 +57,7 @@ export {
 export { type CheckResult, checkResults } from "./table/check-results.js";
 export type { Command, JobChange, ManifestSummary, PublishedFile } from "./table/command.js";
 export {
+  mayUndo,
   needsEachRun,
   openDueTimes,
   outcomeAt,
@@ -129,7 +130,12 @@ export type {
   TaskResult,
 } from "./table/task-result.js";
 export { segmentLayoutMark } from "./table/task-result.js";
-export { assertRetriable, retriedJobId, retryKey, stepAfterFailure } from "./view/assert-retriable.js";
+export {
+  assertRetriable,
+  retriedJobId,
+  retryKey,
+  stepAfterFailure,
+} from "./view/assert-retriable.js";
 export { describeJob, shownState } from "./view/describe-job.js";
 export { describeRuns, type RunSummary } from "./view/describe-runs.js";
 export { type DueTimeSummary, describeSchedule, type ScheduleSummary } from "./view/describe-schedule.js";

@@ -11,7 +11,7 @@ import {
 } from "@fanfold/scheduler";
 import { dueTimesOf } from "./due-calendar.js";
 import { type DueTimes, dayMs } from "./due-times.js";
-import { needsConfirmation, overwriteBetweenRuns, usesDueTime } from "./newer-results.js";
+import { laterThanBackfill, needsConfirmation, overwriteBetweenRuns, usesDueTime } from "./newer-results.js";
 import { Periods } from "./periods.js";
 import { dueTimeParam, paramsOf } from "./run-params.js";
 
@@ -48,7 +48,7 @@ export function backfillTimes(
   for (const each of [schedule, ...table.schedules.allAfter(schedule.name)]) {
     // A follower that ignores its due time does what it does after any other run.
     if (each !== schedule && !usesDueTime(each.spec)) continue;
-    const harm = harmOf(each, dueTimes, times, table);
+    const harm = harmOf(each, dueTimes, times, table, nowMs);
     const who = each === schedule ? each.name : `${each.name}, which follows ${each.after},`;
     if (harm !== undefined) throw needsConfirmation(`${who} ${harm}`, "run the backfill");
   }
@@ -122,26 +122,21 @@ function harmOf(
   dueTimes: readonly number[],
   times: DueTimes,
   table: JobTable,
+  nowMs: number,
 ): string | undefined {
   if (schedule.spec.options.loading !== undefined)
     return "loads each file once with newFiles(), so its first run would take the files of all days";
-  const effects = outputEffectsOf(schedule.spec);
-  if (effects.includes("replacesAll"))
-    return "replaces a whole output in each run, so that would end up with the rows of an old day";
-  const { unrecordedUntilMs = 0, outcomes = [] } = withRecord(schedule);
-  const repeated = new Set(dueTimes);
-  const later = outcomes.findLast(
-    ({ dueMs, hasPublished }) => hasPublished && dueMs > dueTimes[0]! && !repeated.has(dueMs),
-  );
   const overwrite = overwriteBetweenRuns(schedule.spec);
-  if (overwrite !== undefined && later !== undefined)
-    return `${overwrite}, so an old run could undo the changes of ${times.nameOfRun(later.dueMs)}`;
+  const laterMs = overwrite === undefined ? undefined : laterThanBackfill(schedule, dueTimes, table, nowMs);
+  if (laterMs !== undefined)
+    return `${overwrite}, so an old run could undo the changes of ${times.nameOfRun(laterMs)}`;
   const again = addedTimes(schedule, dueTimes, times, table);
   if (again.length > 0) {
     const others = again.length === 1 ? "" : ` and ${again.length - 1} more of these due times`;
     return `adds rows, and has already run for ${times.dayOf(again[0]!)}${others}, so it would add them again`;
   }
-  return effects.includes("adds") && dueTimes[0]! <= unrecordedUntilMs
+  const { unrecordedUntilMs = 0 } = withRecord(schedule);
+  return outputEffectsOf(schedule.spec).includes("adds") && dueTimes[0]! <= unrecordedUntilMs
     ? `adds rows, and the cluster does not know which due times up to ${times.dayOf(unrecordedUntilMs)} have run, so it could add them again`
     : undefined;
 }

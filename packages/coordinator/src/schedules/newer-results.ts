@@ -9,6 +9,7 @@ import {
   type JobRecord,
   type JobSpec,
   type JobTable,
+  mayUndo,
   outputEffectsOf,
   readyDue,
   type Schedule,
@@ -47,18 +48,63 @@ export function isOvertaken(schedule: Schedule, dueMs: number, nowMs: number): b
 }
 
 /**
- * Whether a regular run must wait for a backfill, whose remaining runs would undo it. The backfill of a schedule that
- * replaces a whole output does not count, because it is always confirmed.
+ * Whether a regular run must wait for a backfill, whose remaining runs would undo it. A confirmed backfill of a schedule
+ * that replaces a whole output does not count, because the user has asked for the old day.
  */
 export function backfillGoesFirst(schedule: Schedule, table: JobTable, nowMs: number): boolean {
+  const due = readyDue(schedule, nowMs);
   const needsOrder = ({ spec }: Schedule): boolean =>
-    !outputEffectsOf(spec).includes("replacesAll") &&
+    !(mayUndo(due) && outputEffectsOf(spec).includes("replacesAll")) &&
     overwriteBetweenRuns(spec) !== undefined &&
     usesDueTime(spec);
-  return (
-    readyDue(schedule, nowMs)?.isBackfill === true &&
-    [schedule, ...table.schedules.allAfter(schedule.name)].some(needsOrder)
+  return due?.isBackfill === true && [schedule, ...table.schedules.allAfter(schedule.name)].some(needsOrder);
+}
+
+/** @throws `OUTPUT_BUSY` if a run by hand would overtake a backfill, whose remaining days could then not run */
+export function assertNoEarlierBackfill(
+  schedule: Schedule,
+  dueMs: number,
+  table: JobTable,
+  nowMs: number,
+): void {
+  const [{ name }, due] = [schedule, readyDue(schedule, nowMs)];
+  if (!due?.isUnconfirmed || due.dueMs >= dueMs || !backfillGoesFirst(schedule, table, nowMs)) return;
+  throw new FanfoldError(
+    "OUTPUT_BUSY",
+    `A backfill of ${name} has older days left, which would undo this run. Let it end first, or cancel it: fanfold schedules cancel ${name}`,
   );
+}
+
+/** Returns a due time after the first of a backfill whose result the schedule's output has, or is about to get. */
+export function laterThanBackfill(
+  schedule: Schedule,
+  dueTimes: readonly number[],
+  table: JobTable,
+  nowMs: number,
+): number | undefined {
+  const [firstMs, own, folders] = [dueTimes[0]!, new Set(dueTimes), foldersOf(schedule.spec)];
+  // These jobs outlast the record of a schedule that was deleted, and perhaps submitted again.
+  const written = [...table.jobs()].flatMap(({ spec, isFinished, committedMs }) => {
+    if (spec.schedule === undefined || (isFinished && committedMs === null)) return [];
+    const isShared = foldersOf(spec).some((folder) => folders.includes(folder));
+    return isShared && overwriteOf(schedule.spec, spec) !== undefined ? spec.schedule.dueMs : [];
+  });
+  return (
+    laterDueMs(schedule, firstMs, nowMs) ??
+    [...written, ...comingDueTimes(schedule, own, table)].findLast((ms) => ms > firstMs && ms <= nowMs)
+  );
+}
+
+/** Returns the due times that run or wait, here or in a schedule that this one follows. Those of `own` take their turn in the backfill. */
+function comingDueTimes(schedule: Schedule, own: ReadonlySet<number>, table: JobTable): number[] {
+  const { outcomes = [], queue = [], after, nextMs } = schedule;
+  const followed = table.schedules.get(after ?? "");
+  return [
+    ...outcomes.flatMap(({ state, dueMs }) => (state === "running" ? dueMs : [])),
+    ...queue.flatMap(({ dueMs }) => (own.has(dueMs) ? [] : dueMs)),
+    ...(after === undefined || nextMs === null ? [] : [nextMs]),
+    ...(followed ? comingDueTimes(followed, own, table) : []),
+  ];
 }
 
 /** A due time in the future comes from a wrong clock, and must not hold up the runs before it. */

@@ -7,6 +7,7 @@ import {
   describeRuns,
   describeSchedule,
   type JobSpec,
+  mayUndo,
   type NextTiming,
   outcomeAt,
   outputEffectsOf,
@@ -30,7 +31,7 @@ import type { CommandLog, NodeLog } from "../ports.js";
 import { backfillTimes, isPublished } from "./backfill.js";
 import { calendarOf, dueTimesOf, overdueTimes } from "./due-calendar.js";
 import { DueTimes } from "./due-times.js";
-import { backfillGoesFirst, isOvertaken } from "./newer-results.js";
+import { assertNoEarlierBackfill, backfillGoesFirst, isOvertaken } from "./newer-results.js";
 import { paramsOf, specOfRun } from "./run-params.js";
 import { ScheduleSecrets } from "./schedule-secrets.js";
 
@@ -120,9 +121,9 @@ export class ScheduleService {
     const times = dueTimesOf(schedule, table);
     const submit = (ms: number, run: Omit<DueRun, "revision">): Promise<unknown> =>
       this.#with.submit({ spec: specOfRun(schedule, ms, times), run: { revision, ...run } });
-    // Only a backfill, which the user has asked for, may undo a later run.
-    const isBackfill = !isDue && readyDue(schedule, nowMs)?.isBackfill;
-    if (!(isDue && isTimed) && !isBackfill && isOvertaken(schedule, dueMs, nowMs))
+    // A backfill was checked when it was asked for, but a later day may have been published since.
+    const isConfirmed = !isDue && mayUndo(readyDue(schedule, nowMs));
+    if (!(isDue && isTimed) && !isConfirmed && isOvertaken(schedule, dueMs, nowMs))
       return this.#change(name, { type: "drop", dueMs }, admin);
     if (!isDue) return submit(dueMs, { kind: "queued", nextMs });
     if (!isTimed || times === undefined) return submit(dueMs, { kind: "next", nextMs: null });
@@ -270,8 +271,9 @@ export class ScheduleService {
       if (schedule === undefined) throw FanfoldError.fromReport(unknownSchedule(name));
       if (schedule.backfillKey === key) return 0;
       const { dueTimes, leftOut } = backfillTimes(schedule, days, log.table, surroundings.clock.nowMs());
+      const change = { type: "backfill", dueTimes, revision: schedule.revision, key } as const;
       try {
-        await this.#change(name, { type: "backfill", dueTimes, revision: schedule.revision, key }, user);
+        await this.#change(name, days.isConfirmed ? change : { ...change, isUnconfirmed: true }, user);
         return leftOut;
       } catch (error) {
         if (tries === backfillTriesMax || FanfoldError.from(error).code !== "OUTPUT_BUSY") throw error;
@@ -280,14 +282,14 @@ export class ScheduleService {
   }
 
   async #runNow(schedule: Schedule, key: string | undefined): Promise<void> {
-    const [times, nowMs] = [
-      dueTimesOf(schedule, this.#with.log.table),
-      this.#with.surroundings.clock.nowMs(),
-    ];
+    const { table } = this.#with.log;
+    const [times, nowMs] = [dueTimesOf(schedule, table), this.#with.surroundings.clock.nowMs()];
     // A try that waits for the latest due time would add the rows of this run again, so this run is that try.
     const isLatest = ({ dueMs, retry }: QueuedDue): boolean =>
       retry !== undefined && (times?.next(dueMs) ?? 0) > nowMs;
     const dueMs = times?.periods?.before(nowMs) ?? schedule.queue?.findLast(isLatest)?.dueMs ?? nowMs;
+    // A repeated request starts nothing.
+    if (table.jobOfKey(key ?? "") === undefined) assertNoEarlierBackfill(schedule, dueMs, table, nowMs);
     const spec = specOfRun(schedule, dueMs, times);
     const outcome = await this.#with.submit({ spec, ...(key !== undefined && { key }) });
     if (!outcome.ok) throw FanfoldError.fromReport(outcome.error);

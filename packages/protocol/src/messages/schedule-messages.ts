@@ -201,6 +201,7 @@ export const scheduleChange: s.SchemaOf<ScheduleChange> = s.variant<ScheduleChan
     dueTimes: s.list(s.whole),
     revision: s.name,
     key: s.text,
+    isUnconfirmed: s.optional(s.literalTrue),
   }),
   s.record<Change<"resume" | "rewind" | "skip">>({
     type: s.oneOf(["resume", "rewind", "skip"]),

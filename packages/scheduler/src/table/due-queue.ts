@@ -18,6 +18,8 @@ export interface RunPolicy {
 export interface QueuedDue {
   readonly dueMs: number;
   readonly isBackfill?: true;
+  /** Set for a backfill that may not undo a later run. Releases before 0.11.0 leave it out. */
+  readonly isUnconfirmed?: true;
   /** Set if it follows a run that has replaced a whole output. It may read that output, which the next such run replaces again. */
   readonly needsOutput?: true;
   /** Set after a failure. It runs at `atMs`, and no try follows a failure after `untilMs`. */
@@ -189,16 +191,23 @@ export function withEnded<S extends DueState>(given: S, job: EndedRun, atMs: num
     : state;
 }
 
-function nextTry(
-  { dueMs, isBackfill, needsOutput, retry, untilMs }: NonNullable<DueState["current"]>,
-  retryForMs: number,
-  atMs: number,
-): QueuedDue {
+/** Returns the marks of a backfill, which its further tries and the runs that follow it keep. */
+export function backfillMarksOf({ isBackfill, isUnconfirmed }: Partial<QueuedDue> = {}): Partial<QueuedDue> {
+  return { ...(isBackfill && { isBackfill }), ...(isUnconfirmed && { isUnconfirmed }) };
+}
+
+/** Whether the user has allowed this run to undo a later one. */
+export function mayUndo(due: QueuedDue | undefined): boolean {
+  return due?.isBackfill === true && !due.isUnconfirmed;
+}
+
+function nextTry(failed: NonNullable<DueState["current"]>, retryForMs: number, atMs: number): QueuedDue {
+  const { dueMs, needsOutput, retry, untilMs } = failed;
   const { first, longest, leastMs } = runRetryPause;
   const failures = retry?.failures ?? 0;
   const pauseMs = Math.max(leastMs, Math.round(retryForMs * Math.min(longest, first * 2 ** failures)));
   const next = { failures: failures + 1, atMs: Math.min(Math.round(atMs + pauseMs), untilMs), untilMs };
-  return { dueMs, ...(isBackfill && { isBackfill }), ...(needsOutput && { needsOutput }), retry: next };
+  return { dueMs, ...backfillMarksOf(failed), ...(needsOutput && { needsOutput }), retry: next };
 }
 
 function mayHavePublished({ committedMs, spec, stages }: EndedRun): boolean {

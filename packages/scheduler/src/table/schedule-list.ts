@@ -11,9 +11,11 @@ import { rowsBehind } from "@fanfold/job";
 import { queuedDueTimesMax, scheduleBytesMax, schedulesMax } from "../limits.js";
 import type { AccessList } from "./access-list.js";
 import {
+  backfillMarksOf,
   type DueState,
   type EndedRun,
   hasRoomFor,
+  mayUndo,
   outcomeAt,
   type QueuedDue,
   type Run,
@@ -91,6 +93,7 @@ export type ScheduleChange =
       readonly dueTimes: readonly number[];
       readonly revision: string;
       readonly key: string;
+      readonly isUnconfirmed?: true;
     }
   /**
    * `resume` skips the due times before `nextMs`, which are `missed`. `rewind` corrects a time that a wrong clock has caused. `skip`
@@ -238,7 +241,7 @@ export class ScheduleList {
   #backfill(
     before: Schedule,
     revision: string,
-    { dueTimes, key, revision: checked }: Extract<ScheduleChange, { type: "backfill" }>,
+    { dueTimes, key, isUnconfirmed, revision: checked }: Extract<ScheduleChange, { type: "backfill" }>,
   ): ErrorReport | undefined {
     if (before.backfillKey === key) return undefined;
     if (before.revision !== checked)
@@ -248,7 +251,8 @@ export class ScheduleList {
       const message = `At most ${queuedDueTimesMax} due times can wait in the schedule ${full.name}, and ${full.queue?.length ?? 0} do. Ask for fewer days, or wait.`;
       return { code: "LIMIT_EXCEEDED", message };
     }
-    const added = dueTimes.map((dueMs) => ({ dueMs, isBackfill: true as const }));
+    const marks = { isBackfill: true as const, ...(isUnconfirmed && { isUnconfirmed }) };
+    const added = dueTimes.map((dueMs) => ({ dueMs, ...marks }));
     this.#byName.set(before.name, { ...withQueued(before, added), revision, backfillKey: key });
     return undefined;
   }
@@ -418,7 +422,7 @@ function following(follower: Schedule, { current, catchUp }: Schedule, { id, spe
   const { dueMs } = spec.schedule!;
   const own = current?.jobId === id ? current : undefined;
   const isLate = own?.isQueued === true && !own.isBackfill && dueMs < (follower.lastDueMs ?? 0);
-  // Only a backfill, which the user has confirmed, may leave an output with an older due time than it had.
+  // Only a backfill may leave an output with an older due time than it had. The leader drops an unconfirmed one.
   if (isLate && replacesAll(follower.spec))
     return { ...follower, nextMs: Math.max(follower.nextMs ?? 0, follower.lastDueMs!) };
   const getsEach = own?.isQueued || catchUp || follower.catchUp || follower.spec.options.period;
@@ -426,7 +430,7 @@ function following(follower: Schedule, { current, catchUp }: Schedule, { id, spe
     return withQueued(follower, [
       {
         dueMs,
-        ...(own?.isBackfill && { isBackfill: true as const }),
+        ...backfillMarksOf(own),
         ...(replacesAll(spec) && { needsOutput: true as const }),
       },
     ]);
@@ -445,9 +449,9 @@ function missing(schedule: Schedule, times: readonly number[] | undefined): Sche
   return times ? withMissed(withRecord(schedule), times) : schedule;
 }
 
-/** A backfill that has taken the place of the due time since the proposal stays. */
+/** A confirmed backfill that has taken the place of the due time since the proposal stays. */
 function dropped(schedule: Schedule, dueMs: number): Schedule {
-  const rest = withoutQueued(schedule, (due) => due.dueMs === dueMs && !due.isBackfill);
+  const rest = withoutQueued(schedule, (due) => due.dueMs === dueMs && !mayUndo(due));
   const isNext = rest.after !== undefined && rest.nextMs === dueMs;
   return missing(isNext ? { ...rest, nextMs: null } : rest, [dueMs]);
 }
