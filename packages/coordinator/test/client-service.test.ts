@@ -57,6 +57,21 @@ it("shows the rows of a job with secrets only to its owner and to admins, even i
   expect(outcomes).toMatchObject([{ error: { code: "NOT_OWNER" } }, ...Array(3).fill({ type: "showRows" })]);
 });
 
+it("refuses a request over HTTP to resume a job that has ended without kept results", async () => {
+  const resume = (job: object): Promise<unknown> =>
+    new ClientService("token", {
+      assertLeading: () => undefined,
+      specOf: () => ({}),
+      describeJob: () => ({ id: "j7", times: { committedMs: null }, ...job }),
+      handle: () => expect.fail("passed on"),
+    } as never).request("resume", "j7", { role: "admin", name: "root" }, true);
+  for (const state of ["failed", "cancelled"])
+    await expect(resume({ state })).rejects.toThrow(/no results to resume from.*fanfold retry j7/);
+  await expect(resume({ state: "succeeded" })).rejects.toThrow("has succeeded");
+  for (const job of [{ state: "failed", keptUntilMs: 1 }, { state: "paused" }])
+    await expect(resume(job)).rejects.toThrow("passed on");
+});
+
 it("does not add another user's secrets to a schedule", async () => {
   const secrets = { digest: "d", key: "k" };
   const service = new ClientService("token", {

@@ -131,6 +131,7 @@ export type {
 } from "./table/task-result.js";
 export { segmentLayoutMark } from "./table/task-result.js";
 export {
+  assertResumable,
   assertRetriable,
   retriedJobId,
   retryKey,

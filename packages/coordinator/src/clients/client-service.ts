@@ -16,6 +16,7 @@ import {
   type ScheduleRequest,
 } from "@fanfold/protocol";
 import {
+  assertResumable,
   assertRetriable,
   type JobSpec,
   type JobSummary,
@@ -127,6 +128,7 @@ export class ClientService {
     this.#dependencies.assertLeading();
     if (verb !== "retry") {
       const by = this.#askedBy(caller, jobId);
+      if (verb === "resume") assertResumable(this.#jobOf(jobId));
       if (verb === "resume" && !isConfirmed) this.#assertMayStart({ type: verb, jobId });
       return this.#call({ type: verb, jobId, ...by });
     }

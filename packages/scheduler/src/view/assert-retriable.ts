@@ -1,4 +1,4 @@
-/** Checks that a job can be retried: it must have ended without an output. */
+/** Checks that a job can be retried, for which it must have ended without an output, or resumed. */
 import { FanfoldError } from "@fanfold/job";
 import type { JobSummary } from "./job-summary.js";
 
@@ -17,6 +17,17 @@ export function assertRetriable(job: EndedJob): void {
   if (isPartlyPublished(job))
     throw refusal(
       `Job ${id} failed during its commit, so a new job could write rows twice. To go on, ${stepAfterFailure(job)}`,
+    );
+}
+
+/** @throws `USAGE` for a job that has ended and keeps no results */
+export function assertResumable(job: EndedJob): void {
+  const { id, state, keptUntilMs } = job;
+  if (state === "succeeded") throw new FanfoldError("USAGE", `Job ${id} has succeeded.`);
+  if (keptUntilMs === undefined && (state === "failed" || state === "cancelled"))
+    throw new FanfoldError(
+      "USAGE",
+      `Job ${id} is ${state} and has no results to resume from. To go on, ${stepAfterFailure(job)}`,
     );
 }
 
