@@ -115,21 +115,20 @@ describe.skipIf(!hasPostgres)("a write by key to PostgreSQL", () => {
   );
 
   it("says where keepEdits cannot work", async () => {
-    sql(`CREATE VIEW shown AS TABLE t;
-      CREATE FUNCTION hidden() RETURNS SETOF t STABLE LANGUAGE plpgsql AS 'BEGIN RETURN QUERY TABLE t; END'`);
+    sql(`CREATE VIEW shown AS TABLE t; CREATE TABLE copied AS TABLE t`);
     const options = { update: "id", keepEdits: true };
     const run = (query: string, table = "t") =>
       readDuring(() => sql("UPDATE t SET v = 'late' WHERE id = 2"), { query })
         .map(({ id }) => ({ id, v: "x" }))
         .save(sink({ ...options, table }));
-    await expect(run("SELECT * FROM hidden()")).rejects.toThrow("no valid postgres() input that reads t");
+    await expect(run("SELECT * FROM copied")).rejects.toThrow("no valid postgres() input that reads t");
     await expect(run("SELECT * FROM t", "shown")).rejects.toThrow("cannot see the changes of shown");
     const copied = { jobId: "old", jobName: "old", output: "rows", params: {} };
     await expect(sink(options).check!(copied)).rejects.toThrow("not a copy");
     expect(() => sink({ ...options, newer: "extra" })).toThrow("keepEdits needs");
     expect(sink({ keepEdits: true })).toMatchObject({ warnings: texts("keepEdits needs") });
     expect(stored()).toBe("1a 2b 3c 4d");
-    expect((await run("SELECT id FROM t")).warnings).toEqual([]);
+    expect((await run("SELECT id FROM t")).warnings).toEqual(texts("left alone 1 row"));
   });
 
   it("keeps edits behind a sink that wraps it", async () => {
@@ -177,14 +176,6 @@ describe.skipIf(!hasPostgres)("a write by key to PostgreSQL", () => {
       expect(stored()).toBe("1A 2B 3C 4D");
     },
   );
-
-  it("fills a column through a view, if it has not read that column", async () => {
-    sql("CREATE VIEW shown AS TABLE t");
-    await readDuring(() => undefined, { query: "SELECT id FROM shown" })
-      .map(({ id }) => ({ id, v: "x" }))
-      .save(sink({ table: "shown", update: "id" }));
-    expect(stored()).toBe("1x 2x 3x 4x");
-  });
 
   it.each([false, true])(
     "replaces its own input only if nothing was written meanwhile, with staging: %s",

@@ -33,20 +33,32 @@ export async function markOwnInput(
   if (!(upsert || update || sync || replace || transaction.partition) || newer !== undefined) return;
   const [table, all] = [quotedName(options.table), await tablesReadBy(transaction)];
   if (all.length === 0) return;
-  const { rows } = await client.query<{ ids: number[]; columns: string[] }>(
+  const { rows } = await client.query<{
+    ids: number[];
+    columns: string[];
+    pages: number;
+    isStored: boolean | null;
+  }>(
     `WITH RECURSIVE ${reachedTables} SELECT ARRAY(TABLE reached) AS ids,
+       (SELECT sum(relpages)::float8 FROM pg_class WHERE oid IN (TABLE reached)) AS pages,
+       (SELECT relkind IN ('r', 'p') FROM pg_class WHERE oid = to_regclass($1)) AS "isStored",
        ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = to_regclass($1) AND attnum > 0 AND NOT attisdropped) AS columns`,
     [table],
   );
   const database = await databaseOf(client);
+  const target = rows[0]!;
+  // The table is yet to be created.
+  if (target.isStored === null) return;
   const own = all.filter(
-    (read) => read.database === database && read.ids.some((id) => rows[0]!.ids.includes(id)),
+    (read) => read.database === database && (read.ids?.some((id) => target.ids.includes(id)) ?? true),
   );
   if (own.length === 0) return;
-  const columns = rows[0]!.columns.filter((name) =>
-    own.some(({ names }) => names.includes(name) || names.includes("*")),
+  // A view may give other names to the columns of its table.
+  const columns = target.columns.filter(
+    (name) => !target.isStored || own.some(({ names }) => names?.includes(name) ?? true),
   );
-  const mayScan = own.some(({ isQuery }) => !isQuery);
+  // A small query must not wait for the scan of a large table.
+  const mayScan = own.some(({ pages }) => pages === undefined || pages >= target.pages);
   const mark: ReadMark = {
     ...(await transactionsOf(client)),
     columns,

@@ -6,7 +6,7 @@ export interface ReadMark {
   readonly next: string;
   /** The earlier transactions that were still open, as the text of an array. */
   readonly open: string;
-  /** The columns that the job reads. */
+  /** The columns that the job may read, in its result or in a condition. */
   readonly columns: readonly string[];
   /** Those that had one value in all rows, as a new column has. A row that still has it was changed elsewhere. */
   readonly constants: readonly { readonly name: string; readonly digest: string }[];

@@ -1,7 +1,8 @@
 /** Deletes the rows that `replace` or a run's partition replaces, and refuses to delete those that the job cannot mean. */
 import type { Client } from "pg";
-import { quotedText } from "../server/quoting.js";
+import { quotedIdentifier, quotedText } from "../server/quoting.js";
 import { PostgresError } from "../server/server-options.js";
+import type { PostgresRow } from "../values/copied-rows.js";
 import { isWrittenSince } from "./read-mark.js";
 import { lockOf, stored } from "./statements.js";
 import type { TargetTable } from "./target-table.js";
@@ -29,6 +30,48 @@ export function emptying(table: TargetTable): readonly string[] {
     `DELETE ${rows} AND NOT ${isLate}`,
     `DO ${quotedText(`#variable_conflict use_column\n${refusal}`)}`,
   ];
+}
+
+/**
+ * Returns the rows of a write. If they replace the job's own input, no other source has what they lack, so that is refused.
+ *
+ * @param named the option `columns`
+ * @throws `PostgresError` after skipped input. The rows throw it at their end, if none of them has a column with stored values.
+ */
+export async function completeRows(
+  client: Client,
+  table: TargetTable,
+  named: readonly string[] | undefined,
+  rows: Iterable<PostgresRow>,
+): Promise<Iterable<PostgresRow>> {
+  const { name, partition, isReplaced, read, skipped, columns } = table;
+  if (read === undefined || (!isReplaced && partition === undefined)) return rows;
+  if (skipped !== undefined && skipped.records + skipped.files > 0 && table.keepIfSkipped !== false)
+    throw new PostgresError(
+      `the job reads ${name} and has skipped bad input, so replacing the rows of ${name} would delete the stored rows of what was skipped. The table is unchanged. Repair the job or its input, or use update or sync, which keep such rows. To delete them, set keepIfSkipped: false`,
+    );
+  if (table.eraseMissing || !table.hasVersions) return rows;
+  const counts = columns.map((column) => `count(present.${quotedIdentifier(column.name)}) > 0`);
+  const found = await client.query<boolean[]>({
+    text: `SELECT ${counts} FROM ${stored(table)} present WHERE ${partition?.condition ?? "true"}`,
+    rowMode: "array",
+  });
+  let lacking = columns.filter((_, index) => found.rows[0]![index]).map((column) => column.name);
+  return (function* () {
+    let hasRows = false;
+    for (const row of rows) {
+      hasRows = true;
+      if (lacking.length > 0)
+        lacking = lacking.filter((column) =>
+          Array.isArray(row) ? !named?.includes(column) : !Object.hasOwn(Object(row), column),
+        );
+      yield row;
+    }
+    if (hasRows && lacking.length > 0)
+      throw new PostgresError(
+        `the job reads ${name}, and replacing its rows would erase the stored values of ${lacking.join(", ")}, which no row has. The table is unchanged. To keep them, give those fields too, or use update or sync. To erase them, set eraseMissing: true`,
+      );
+  })();
 }
 
 export function unseenChangesError({ name }: TargetTable): PostgresError {

@@ -72,7 +72,7 @@ export function safeguardsOf(table: TargetTable, rows: StagedRows): Safeguards {
 
 /** Returns the probes that run on the differences of a sync, before its limits are checked. */
 export function syncProbesOf(table: TargetTable, rows: StagedRows): readonly Probe[] {
-  const { name, skipped, merge, heirs, read } = table;
+  const { name, skipped, heirs, read } = table;
   const [isGone, probes] = [isDeleted(table), [...keptEdits(table, rows)]];
   const keep = (condition: string, text: string): number =>
     probes.push(withdrawal(table, rows, { condition, text }));
@@ -81,7 +81,7 @@ export function syncProbesOf(table: TargetTable, rows: StagedRows): readonly Pro
       hasStored(table, `${isGone} AND ${isInherited(table)}`),
       `${mergeText(table)} does not delete from the tables that inherit from it (${heirs!.names}), and has kept {rows}.`,
     );
-  if (!syncMayDelete(skipped, merge!.keepIfSkipped))
+  if (!syncMayDelete(skipped, table.keepIfSkipped))
     keep(isGone, `${skippedSyncWarning(name, skipped!)} It has kept {rows}.`);
   else if (skipped !== undefined && skipped.records + skipped.files > 0) {
     // A later run brings back a skipped row, but not the rows that referred to it.

@@ -25,9 +25,15 @@ export interface PostgresSinkOptions extends ServerOptions {
   readonly within?: string | readonly string[];
   /** With `sync`: the largest share of the table that may be deleted. Beyond it, the job fails and changes nothing. Default: 0.5. */
   readonly maxDeleted?: number;
-  /** With `sync`: deletes nothing in a run that has skipped any input. `false` deletes in spite of skipped records, or skipped files of `newFiles()`. Default: true. */
+  /**
+   * With `sync`: deletes nothing in a run that has skipped any input. Such a run fails if it would replace its own input.
+   * `false` deletes in spite of skipped records, or skipped files of `newFiles()`. Default: true.
+   */
   readonly keepIfSkipped?: boolean;
-  /** With `upsert`, `update` or `sync`: lets a field in which no row has a value erase stored values. By default, that fails the job, unless the rows give `null`. */
+  /**
+   * With `upsert`, `update`, `sync`, or `replace` of the job's own input: lets a field in which no row has a value erase stored values.
+   * By default, that fails the job, unless the rows give `null`.
+   */
   readonly eraseMissing?: boolean;
   /**
    * With `update`, `upsert` or `sync`: commits in transactions of so many rows, so that other programs wait only briefly for their locks.

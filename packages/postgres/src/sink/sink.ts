@@ -53,7 +53,7 @@ import { abortOutput, commitOutput, goneError } from "./outcomes.js";
 import { markOwnInput, readMarkOf } from "./own-input.js";
 import { canFlow, hasAllColumns, PipelinedWrite } from "./pipelined-write.js";
 import { watchingBlockers } from "./prepared-blockers.js";
-import { emptying, unseenChangesError } from "./replacement.js";
+import { completeRows, emptying, unseenChangesError } from "./replacement.js";
 import { descriptionOf, rowCheckOf } from "./row-check.js";
 import { rowStream } from "./row-stream.js";
 import { checkRun, withPartition } from "./run-options.js";
@@ -90,6 +90,8 @@ export function postgresSink(options: PostgresSinkOptions): TransactionalSink<Po
   const [usable, ignored] = withoutUnusable("postgresSink", options, {
     commitEvery: batchProblemOf(options),
     keepEdits: editsProblemOf(options),
+    // A sink without a key replaces rows with `replace`, or with a run's partition.
+    ...(mergeModeOf(options) === undefined && { keepIfSkipped: undefined }),
   });
   const names = namesKnownTo(usable, optionNames, ["update", "sync", "within", "maxDeleted", "commitEvery"]);
   // A sync would delete the rows that a misspelled option was meant to keep.
@@ -271,7 +273,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     throw new PostgresError(
       transaction.warn === undefined
         ? "keepEdits needs the transaction that the command or worker provides, and not a copy: only that tells it what the job reads"
-        : `keepEdits has found no valid postgres() input that reads ${this.#options.table}, and cannot see a read in a function or on a replica: check the input, or use newer with a version column instead`,
+        : `keepEdits has found no valid postgres() input that reads ${this.#options.table}, and cannot see a read in your own code or on a replica: check the input, or use newer with a version column instead`,
     );
   }
 
@@ -319,7 +321,8 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
         code: "OUTPUT_INCOMPLETE",
         text: `postgresSink(${table.name}): the foreign table ${foreign.name} uses ${foreign.wrapper}, which may not roll back, so the write is not atomic: after a failure, its rows may be incomplete or repeated; to be sure, write to a local table and copy from there`,
       });
-    const rows = rowStream(table, this.#options.columns, values);
+    const { columns } = this.#options;
+    const rows = rowStream(table, columns, await completeRows(client, table, columns, values));
     const checkSequences = async (written: string): Promise<void> =>
       warnAll(transaction, await sequenceWarnings(client, table, { written, given: rows.columns }));
     if (isStaged) {

@@ -46,6 +46,7 @@ export interface TargetTable extends Table {
   readonly refersToItself: boolean;
   readonly newer: string | undefined;
   readonly keepEdits: boolean | undefined;
+  readonly keepIfSkipped: boolean | undefined;
   readonly eraseMissing: boolean;
   readonly deleteIf: string | undefined;
   /** Set for `update`, `sync` and `commitEvery`. An upsert without it also writes equal rows, which triggers may rely on. */
@@ -54,7 +55,6 @@ export interface TargetTable extends Table {
         readonly mode: MergeMode;
         readonly within: readonly string[];
         readonly maxDeleted: number;
-        readonly keepIfSkipped: boolean | undefined;
         readonly commitEvery: number | undefined;
       }
     | undefined;
@@ -154,6 +154,7 @@ export async function openTarget(client: Client, options: PostgresSinkOptions): 
     newer,
     deleteIf,
     keepEdits: options.keepEdits,
+    keepIfSkipped: options.keepIfSkipped,
     eraseMissing: options.eraseMissing === true,
     reachesHeirs: key === undefined && options.replaceInherited === true,
     creation: [...creation, ...additions],
@@ -204,7 +205,7 @@ function mergeOf(options: PostgresSinkOptions): TargetTable["merge"] {
     options,
   ];
   if (mode === undefined || (mode === "upsert" && commitEvery === undefined)) return undefined;
-  return { mode, within: [within].flat(), maxDeleted, commitEvery, keepIfSkipped: options.keepIfSkipped };
+  return { mode, within: [within].flat(), maxDeleted, commitEvery };
 }
 
 /** Names the write in a message. */

@@ -2,24 +2,24 @@
 
 import { isTransientError, type LoadingTransaction } from "@fanfold/job";
 import type { Client } from "pg";
+import { quotedName } from "../server/quoting.js";
 import { withServer } from "../server/server.js";
+import { tablesBehind } from "./function-reads.js";
 import { beginReading, type Reading, readings, selectedOf } from "./reading.js";
 import { relationText } from "./splits.js";
 
 export interface ReadTables {
   /** See `databaseOf`. */
   readonly database: string;
-  /** The ids of the relations, including those behind views. */
-  readonly ids: readonly number[];
-  /** The names in the expressions of the result. A column that only filters the rows is not among them. */
-  readonly names: readonly string[];
-  readonly isQuery: boolean;
-}
-
-interface PlanNode {
-  readonly Output?: readonly string[];
-  readonly Plans?: readonly PlanNode[];
-  readonly "Parent Relationship"?: string;
+  /** The ids of the relations, including those behind views and functions; `undefined` if it may read any. */
+  readonly ids: readonly number[] | undefined;
+  /**
+   * The only columns that decide the result, if that is certain. A plan does not prove it for a query, a view or a policy:
+   * it lacks the conditions that a partial index or the choice of partitions has settled.
+   */
+  readonly names: readonly string[] | undefined;
+  /** About how many pages a query reads, by the planner's cost; `undefined` for a whole table. */
+  readonly pages: number | undefined;
 }
 
 /** Identifies a database, whatever the address and the role of the connection. */
@@ -50,24 +50,27 @@ export async function tablesReadBy({
 
 /** It needs a new transaction, because the locks of the planner tell which relations a query uses. */
 async function readTablesOf(client: Client, relation: Reading): Promise<ReadTables> {
-  const plan = await client.query<{ "QUERY PLAN": [{ Plan: PlanNode }] }>(
+  const explained = await client.query<{ "QUERY PLAN": [{ Plan: { "Total Cost": number } }] }>(
     `EXPLAIN (VERBOSE, FORMAT JSON) SELECT ${selectedOf(relation)} FROM ${relationText(relation)}`,
   );
   const locks = await client.query<{ id: number }>(
     "SELECT relation AS id FROM pg_locks WHERE pid = pg_backend_pid() AND locktype = 'relation'",
   );
-  const words = resultsOf(plan.rows[0]!["QUERY PLAN"][0].Plan)
-    .join(" ")
-    .matchAll(/"((?:[^"]|"")+)"|'[^']*'|::\w+|([\w$]+|(?<=\.)\*)/g);
+  const [{ Plan: plan }] = explained.rows[0]!["QUERY PLAN"];
+  const hidden = await tablesBehind(client, textsOf(plan));
+  const { table, declared } = relation;
+  const plain = await client.query(
+    "SELECT FROM pg_class WHERE oid = to_regclass($1) AND relkind IN ('r', 'p') AND NOT row_security_active(oid)",
+    [table && quotedName(table)],
+  );
   return {
     database: await databaseOf(client),
-    ids: locks.rows.map(({ id }) => id),
-    names: [...words].flatMap(([, quoted, plain]) => quoted?.replaceAll('""', '"') ?? plain ?? []),
-    isQuery: relation.table === undefined,
+    ids: hidden && [...locks.rows.map(({ id }) => id), ...hidden],
+    names: plain.rowCount === 1 ? declared?.map(({ name }) => name) : undefined,
+    pages: table === undefined ? plan["Total Cost"] : undefined,
   };
 }
 
-/** Leaves out the inputs of joins and aggregates, for which the server also lists columns that nothing uses. */
-function resultsOf({ Output = [], Plans = [], "Parent Relationship": role }: PlanNode): readonly string[] {
-  return [...(role === "Outer" || role === "Inner" ? [] : Output), ...Plans.flatMap(resultsOf)];
+function textsOf(part: unknown): readonly string[] {
+  return typeof part === "string" ? [part] : Object.values(part ?? {}).flatMap(textsOf);
 }

@@ -124,6 +124,6 @@ function inSomeRows(
   what: string,
 ): PostgresError {
   return new PostgresError(
-    `the column ${name} ${whyOnlyGiven}, and the first row ${what}: give it in all rows or in none, or list the columns in "columns"`,
+    `the column ${name} ${whyOnlyGiven}, and the first row ${what}: give it in all rows or in none. If "columns" lists it, a row that lacks it stores NULL, in place of any stored value or default`,
   );
 }
