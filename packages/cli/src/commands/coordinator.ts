@@ -48,7 +48,6 @@ const membersPollMs = 60_000;
 
 export async function coordinator(given: CoordinatorCommandOptions): Promise<void> {
   const joined = joinedIn(given, "coordinator");
-  openOwnFolder(resolve(given.dataDir), "coordinator");
   await run(joined === undefined ? given : await optionsOfJoined(given, joined), joined);
 }
 
@@ -130,6 +129,7 @@ function checkedAccess(options: CoordinatorCommandOptions): { token: string; war
 
 async function run(options: CoordinatorCommandOptions, joined: Joined | undefined): Promise<void> {
   const { token, warning } = checkedAccess(options);
+  openOwnFolder(resolve(options.dataDir), "coordinator");
   const lines = new RecentLines();
   const log = await createLog("coordinator", options.json, lines);
   if (warning !== undefined) log.warn({}, warning);

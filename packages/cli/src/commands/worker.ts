@@ -68,7 +68,6 @@ export interface WorkerCommandOptions extends ClusterOptions {
 export async function worker(given: WorkerCommandOptions): Promise<void> {
   if (given.drain !== undefined) return await drainOther(given.drain, given);
   const joined = joinedIn(given, "worker");
-  openOwnFolder(resolve(given.dataDir), "worker");
   await run(joined === undefined ? given : await optionsOfJoined(given, joined), joined);
 }
 
@@ -115,6 +114,7 @@ async function run(options: WorkerCommandOptions, joined: Joined | undefined): P
   // cluster.
   const token = joined === undefined ? own : "";
   const dataDir = resolve(options.dataDir);
+  openOwnFolder(dataDir, "worker");
   if (joined !== undefined) renewInBackground(joined, dataDir, log);
   const credentials = new Credentials(options, token, log);
   credentials.watch();
