@@ -12,7 +12,7 @@ import {
   FanfoldError,
   type JobOptions,
 } from "@fanfold/job";
-import { type JobChange, stepAfterFailure } from "@fanfold/scheduler";
+import { assertResumable, type JobChange } from "@fanfold/scheduler";
 import { resolveLocation } from "@fanfold/stores";
 import { makeTemporaryFolder } from "@fanfold/tables";
 import { sentListOf } from "@fanfold/worker";
@@ -68,7 +68,7 @@ export async function resumeJob<J extends AnyJob | AnyPipeline = AnyJob>(
   const target = targetIn(options);
   const secrets = sealedSecretsOf(options);
   const job = await fetchJob(jobId, target);
-  assertResumable(job, options);
+  assertChangeable(job, options);
   assertSkipsAllowed(job, options);
   const dir = makeTemporaryFolder("fanfold-resume-");
   try {
@@ -119,16 +119,10 @@ async function afterAborts(request: () => Promise<unknown>): Promise<unknown> {
 }
 
 /** @throws `USAGE` */
-function assertResumable({ summary }: ReplayedJob, { module, from }: ResumeOptions): void {
+function assertChangeable({ summary }: ReplayedJob, { module, from }: ResumeOptions): void {
   const { id, state, keptUntilMs } = summary;
-  if (keptUntilMs !== undefined) return;
-  if (state === "failed" || state === "cancelled")
-    throw new FanfoldError(
-      "USAGE",
-      `Job ${id} is ${state} and has no results to resume from. To go on, ${stepAfterFailure(summary)}`,
-    );
-  if (state === "succeeded") throw new FanfoldError("USAGE", `Job ${id} has succeeded.`);
-  if (module !== undefined || from !== undefined)
+  assertResumable(summary);
+  if (keptUntilMs === undefined && (module !== undefined || from !== undefined))
     throw new FanfoldError(
       "USAGE",
       `Job ${id} is ${state}: only a failed job can be resumed with different code.`,
