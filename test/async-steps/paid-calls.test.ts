@@ -74,9 +74,8 @@ it("pays once: after a bug in a later step, with new rows, other partitions and 
   const listed = await fanfold(["cache", "--cache-dir", at(".fanfold-cache"), "--json"]);
   expect(JSON.parse(listed.stdout).steps).toMatchObject([{ step: "ask", version: "1", results: 70 }]);
   const third = await run("c", "--set", `url=${url}/`);
-  expect(third.calls).toBe(0);
-  expect(third.stderr).toContain('but its cache version is still "1"');
-  expect(outputLines(at("c/answers"))).toEqual(outputLines(at("b/answers")));
+  expect(third).toMatchObject({ exitCode: 1, calls: 0 });
+  expect(third.stderr).toContain('(url), has changed since results were cached for its version "1"');
 });
 
 it("retries a transient error before it skips a row, and leaves nothing behind without cache", async () => {

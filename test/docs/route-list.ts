@@ -36,7 +36,7 @@ const descriptions: Readonly<Record<RouteName, string>> = {
   cancel: "Cancels the job.",
   pause: "Pauses the job.",
   resume:
-    "Resumes the job. If it would [replace a newer result](schedules.md#old-runs-and-newer-results), this needs `?yes=true`.",
+    "Resumes the job. One that has ended and keeps no results is refused with `USAGE`. If it would [replace a newer result](schedules.md#old-runs-and-newer-results), this needs `?yes=true`.",
   retry:
     "Submits a failed or cancelled job again, and returns the new `jobId`. A repeated request returns the same id. Takes `?yes=true`, like `resume`.",
   schedules: "The schedules.",
