@@ -124,7 +124,7 @@ describe("a table in folders", () => {
     expect(await chosen({ month: [1] })).toEqual(["d", "a"]);
     expect(await chosen({ n: [null] })).toEqual(["c"]);
     expect(await chosen({ month: [2], n: [null, 7] })).toEqual(["c"]);
-    expect(await chosen({ month: [3] })).toEqual([]);
+    await expect(chosen({ month: [3] })).rejects.toMatchObject({ code: "INPUT_NOT_FOUND" });
     await expect(chosen({ month: [2] })).rejects.toMatchObject({ code: "RECORD_MALFORMED" });
   });
 

@@ -303,12 +303,13 @@ describe.each(places)("taking over an output %s", (_, newOut) => {
   test("lets the finished job report its success, even after the table was replaced", async () => {
     const frozen = await frozenAppend("add the files", false);
     const { out, jobId } = frozen;
-    await publish(await nightlyJob(out, ["sun z"], { force: true }));
+    const { files } = await publish(await nightlyJob(out, ["sun z"], { force: true }));
     expect((await commitPublication(frozen)).files).toMatchObject([
       { name: `sales/day=tue/part-${jobId}-00000.csv` },
     ]);
     await discardDestination(out, jobId);
-    expect(entriesOf(out)).toEqual(["_SUCCESS", "sales/day=sun/part-00000.csv"]);
+    expect(files).toMatchObject([{ name: expect.stringContaining("sales/day=sun/") }]);
+    expect(entriesOf(out)).toEqual(["_SUCCESS", ...files.map(({ name }) => name)]);
   });
 
   test.each([

@@ -194,7 +194,7 @@ describe("the types of an update", () => {
       l: listOf("float32", { length: 1 }),
       added: listOf("int32"),
     });
-    expect(await tried(out, kept)).toEqual([kept]);
+    expect(await tried(out, kept, { mode: "replace-partitions" })).toEqual([kept]);
     const { writer } = parquet({ fields: { n: "int32", b: "any" } });
     expect((await tried(out, noteOf({ n: "int32", b: "int32" }, writer)))[0], "declared").toEqual(
       noteOf({ n: "int32", b: "bigint" }, writer),

@@ -139,7 +139,9 @@ export class TableChange {
     return {
       ...head,
       ...(outputs.length > 0 ? { outputs } : {}),
-      earlierJobs: [...(this.#base.earlierJobs ?? []), this.#base.jobId].slice(-earlierJobsMax),
+      ...(base === undefined
+        ? { follows: this.#base.jobId }
+        : { earlierJobs: [...(base.earlierJobs ?? []), base.jobId].slice(-earlierJobsMax) }),
       files,
       counters,
       totals: this.#totals,
