@@ -81,7 +81,15 @@ const layouts: Readonly<Record<FolderKind, Layout>> = {
   },
   cluster: {
     option: "--dir",
-    shapes: { "cluster.json": fileWith(/"coordinators": \[.*"--data-dir"/s) },
+    shapes: {
+      "cluster.json": fileWith(/"coordinators": \[.*"--data-dir"/s),
+      token: fileWith(/^\S{16,}\n$/),
+      logs: folderOf(/^(?:[a-i]|w\d+)\.log$/),
+      data: (path) =>
+        readdirSync(path).every(
+          (name) => fits(log, join(path, name, "replica")) || jobs(join(path, name, "jobs")),
+        ),
+    },
     wasUsed: (has) => has("cluster.json"),
   },
 };
