@@ -31,7 +31,7 @@ it("opens a model once, and prunes the results that no job's latest run has used
   }
   const otherJob = (rows: string[]) =>
     from(rows)
-      .mapAsync("embed", () => "called", { cache: { version: "1" } })
+      .mapAsync("embed", () => "called", { cache: { version: "1", confirmed: true } })
       .toArray({ cacheDir, onWarning: () => undefined });
   await otherJob(texts.slice(2, 10));
   write(texts.slice(0, 2));

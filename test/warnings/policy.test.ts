@@ -124,6 +124,23 @@ it("on a cluster, stops a submitted job, its resume and a schedule, and names a 
   expect([sent.exitCode, sent.stderr]).toEqual([0, expect.not.stringContaining("VARIABLE_")]);
 });
 
+it("warns if a resume keeps the paid results of other code", { tags: "breadth" }, async () => {
+  const { url } = await startCoordinator(at("c"));
+  await startWorker("w1", url, at("w1"));
+  const command = (...args: string[]) => fanfold(args, { cwd, env: { FANFOLD_COORDINATORS: url } });
+  const write = (added: number, last: string) =>
+    writeJob(
+      `from([1]).mapAsync("call", async (n) => ({ n: n + ${added} })).orderBy("n").map((row) => ${last})`,
+    );
+  write(1, "row.n.a.b");
+  expect((await command("submit", "job.mjs", "--out", "out", "--max-attempts", "1")).exitCode).toBe(1);
+  const [{ id }] = JSON.parse((await command("jobs", "--json")).stdout);
+  write(2, "row");
+  expect((await command("resume", id, "job.mjs")).stderr).toMatch(
+    /keeps the results of .*"call".* \[RESULT_STALE\]/,
+  );
+});
+
 it("gives advice on an output named like another format, and on a misspelled setting", async () => {
   writeJob("from([1])");
   const env = { FANFOLD_MEMROY: "1G" };
