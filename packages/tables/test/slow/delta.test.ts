@@ -170,6 +170,7 @@ write_deltalake(copy, pa.table(QueryBuilder().register("t", DeltaTable(path)).ex
     // Their spelling of each partition is recognised as the same.
     await writeTable(copy, delta({ fields: typed, partitionBy }), [{ id: 1n }, full], {
       mode: "replace-partitions",
+      maxDeleted: 1,
     });
     expect(await readTable(copy, delta())).toHaveLength(2);
   });
