@@ -1,4 +1,4 @@
-/** What an operator does on the page, in a real browser. The tests share one cluster, except for that of the failover. */
+/** The actions of an operator on the page, in a real browser. The tests share one cluster, except for that of the failover. */
 import { existsSync, mkdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -220,7 +220,7 @@ describe.skipIf(chromiumPath === undefined)("an operator on the page", { timeout
     await page.getByRole("heading", { name: "shared succeeded" }).waitFor();
   });
 
-  it("is told that the data or the code is the cause, if one row throws after a sort on the only worker", async () => {
+  it("sees that the data or the code is the cause, if one row throws after a sort on the only worker", async () => {
     const chain = `from("rows.csv").orderBy("id").map((row) => { if (row.id === 99) throw new Error("odd row"); return row; })`;
     const page = await open(`jobs/${await submit("sorted", chain, ["--reducers", "2", "--detach"])}`);
     const error = await page.getByRole("region", { name: "Error" }).textContent();

@@ -410,17 +410,19 @@ describe.skipIf(s3Problem !== undefined)("a job with its data on S3", () => {
   it("keeps the cache of an async step there, and calls only for new rows", { tags: "breadth" }, async () => {
     const numbers = Array.from({ length: 1_100 }, (_, n) => n);
     const numbersIn = (text: string): number[] => text.split("\n").slice(0, -1).map(Number);
+    // The step reads this parameter, so it must not change.
+    const calls = join(tempFolder(), "calls");
     async function callsFor(rows: number): Promise<number[]> {
       const [cwd, given] = [tempFolder(), numbers.slice(0, rows)];
       writeFileSync(join(cwd, "in.jsonl"), given.join("\n"));
-      writeFileSync(join(cwd, "calls"), "");
+      writeFileSync(calls, "");
       const args = [
         join(cwd, "in.jsonl"),
         "--out",
         `s3://${bucket}/async/out`,
         "--force",
         "--set",
-        `calls=${join(cwd, "calls")}`,
+        `calls=${calls}`,
       ];
       const { exitCode, stderr } = await fanfold(
         ["run", join(jobs, "noted-calls.ts"), ...args, "--s3-endpoint", server.url],
@@ -428,7 +430,7 @@ describe.skipIf(s3Problem !== undefined)("a job with its data on S3", () => {
       );
       expect(exitCode, stderr).toBe(0);
       expect(numbersIn(await textBelow("async/out/squares/"))).toEqual(given.map((n) => n * n));
-      return numbersIn(readFileSync(join(cwd, "calls"), "utf8")).sort((a, b) => a - b);
+      return numbersIn(readFileSync(calls, "utf8")).sort((a, b) => a - b);
     }
     expect(await callsFor(1_000)).toEqual(numbers.slice(0, 1_000));
     expect(await namesBelow("async/.fanfold-cache/")).not.toEqual([]);

@@ -66,7 +66,7 @@ describe("a sync", () => {
   it.each([
     [{}, [1, 2, 3, 9]],
     [{ keepIfSkipped: false }, [1, 2, 9]],
-  ])("deletes beside a skipped new file only if it is told to: %o", async (more, ids) => {
+  ])("deletes beside a skipped new file only with keepIfSkipped: false: %o", async (more, ids) => {
     const project = await stocked();
     const format = delta({ fields, sync: "id", within: "shelf", ...more });
     const load = () =>

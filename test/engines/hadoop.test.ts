@@ -84,8 +84,10 @@ describe.skipIf(problem !== undefined)("a job on Hadoop", { timeout: 15 * minute
         place.start([`hdfs://${folder}/*.txt`, "--out", `hdfs://${folder}-out`, ...options], each),
       );
     await cluster.fs("-get", `${folder}-out`, join(place.dir, "there"));
-    // In a store, the named outputs of map tasks always have the stage in their names.
-    const names = readdirSync(join(place.dir, "there")).map((name) => name.replace("-map-", "-"));
+    // In a store, the named outputs of map tasks always have the stage in their names, and forced outputs the job's id.
+    const names = readdirSync(join(place.dir, "there")).map((name) =>
+      name.replace("-map-", "-").replace(/-j[a-z\d]{18,19}-/, "-"),
+    );
     expect(names).toEqual(readdirSync(join(place.dir, "own")));
     expect(Object.values(place.contentOf("there"))).toEqual(Object.values(place.contentOf("own")));
   }

@@ -1,4 +1,4 @@
-/** What a run may replace without saying so. Each refusal has the healthy work that resembles it. DuckDB and deltalake read the tables. */
+/** The rows that a run may replace without stating them. Each refusal has the healthy work that resembles it. DuckDB and deltalake read the tables. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {

@@ -1,4 +1,4 @@
-/** What programs and scripts could use of the last release is still there: see `README.md` beside this file. */
+/** The names and options of the last release still exist: see `README.md` beside this file. */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

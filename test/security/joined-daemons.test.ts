@@ -91,7 +91,7 @@ it("the health check finds each daemon by its data folder, and a revoked worker 
   expect((await fanfold(["health", "--data-dir", "w"], placeOf())).exitCode).toBe(3);
 });
 
-it("a revoked worker that is given a new invitation is told to use an empty folder, and a valid one restarts", async () => {
+it("a revoked worker that is given a new invitation asks for an empty folder, and a valid one restarts", async () => {
   const coordinator = await init();
   await stop(await startWorker());
   const line = `join ${address} --token-file invitation --slots 1 --data-dir`;
