@@ -135,24 +135,19 @@ async function shows(name: string, version: string): Promise<void> {
 
 const killLeader = async () => stop(JSON.parse(await ask(current, "cluster", "--json")).leader, "SIGKILL");
 
-/** The old workers hand their map outputs over, and the new one reduces them. */
-async function finishOnNewWorker(id: string, version: string): Promise<void> {
+/** The job stays on the old workers, and later jobs go to the new one. */
+async function finishOnOldWorkers(id: string, version: string): Promise<void> {
+  await loadsOn("new");
   await killLeader();
-  await advanceTo(8);
-  await shows("new1", ownVersion);
-  for (const name of oldWorkers) {
-    await shows(name, version);
-    daemons.get(name)!.child.kill("SIGTERM");
-    await daemons.get(name)!.printed(/worker is draining/);
-  }
-  // The running maps end, but the last reduce task starts only when the old workers have left.
-  put("allowed", String(calls().length + 2));
-  for (const name of oldWorkers) expect(await daemons.get(name)!.finished).toMatchObject({ exitCode: 0 });
+  await advanceTo(9);
+  await expect
+    .poll(() => ask(current, "cluster"), patience)
+    .toContain(`the running job ${id} still needs workers`);
   put("allowed", "1000");
   await ask(old, "wait", id);
-  expect(new Set(calls().filter((call) => call.startsWith("reduce")))).toEqual(
-    new Set([0, 1, 2].map((key) => `reduce-${key} new`)),
-  );
+  await shows("old1", `${version} (no longer needed)`);
+  await Promise.all(oldWorkers.map((name) => stop(name, "SIGTERM")));
+  expect([...new Set(calls())].map((call) => call.split(" ")[1])).toEqual(Array(12 + 3).fill("old"));
 }
 
 async function repeatsNoTask(version: string): Promise<void> {
@@ -168,11 +163,10 @@ async function repeatsNoTask(version: string): Promise<void> {
   await advanceTo(7);
   await shows("new1", ownVersion);
   await shows("old1", version);
-  await finishOnNewWorker(id, version);
+  await finishOnOldWorkers(id, version);
   expect(outputLines(join(cwd, "sums")).sort()).toEqual(["0\t66", "1\t58", "2\t62"]);
   await loadsOn("new");
   const logs = await Promise.all(oldWorkers.map((name) => daemons.get(name)!.finished));
-  logs.push((await stop("new1", "SIGKILL"))!);
 
   // A worker stops its running attempts after 5 s without a leader, which a restart takes only on an overloaded machine.
   const expiries = logs.flatMap((log) => [

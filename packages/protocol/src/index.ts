@@ -7,6 +7,7 @@ export {
   frameBytesMax,
   type MessageCodec,
   protocolVersion,
+  servedProtocols,
 } from "./frames/codec.js";
 export { shapeProblem } from "./frames/frame-shape.js";
 export { isPage, type Page, PageJoiner, pageBytes, splitPages } from "./frames/pages.js";

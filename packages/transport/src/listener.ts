@@ -87,6 +87,8 @@ export interface Route {
   readonly token: string;
   /** Decides which roles have access. Without it, only the secret gives access. */
   readonly access?: Access;
+  /** The protocol versions that are accepted. Default: only that of the listener. */
+  readonly protocols?: readonly number[];
   accept(upgrade: AcceptUpgrade, peer: Peer): void;
   /** Called for a caller that has access, but speaks another protocol. It is refused unless this returns a substitute for `accept`. */
   onOtherProtocol?(address: string, protocol: string): Route["accept"] | undefined;
@@ -230,7 +232,7 @@ function admit(
   const refusal = isOpen ? undefined : authorize(route.access as Access, peer);
   if (refusal !== undefined) return refusal;
   const theirs = request.headers[protocolHeader];
-  if (theirs === String(protocolVersion)) return { peer };
+  if ((route.protocols ?? [protocolVersion]).some((each) => String(each) === theirs)) return { peer };
   const substitute = route.onOtherProtocol?.(request.socket.remoteAddress ?? "", spokenProtocol(theirs));
   return substitute === undefined ? mismatchStatus : { peer, substitute };
 }

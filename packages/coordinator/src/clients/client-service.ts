@@ -12,8 +12,8 @@ import {
   defaultLane,
   frameBytesMax,
   type JobLogEntry,
-  protocolVersion,
   type ScheduleRequest,
+  servedProtocols,
 } from "@fanfold/protocol";
 import {
   assertResumable,
@@ -40,6 +40,7 @@ import type { ScheduleUser } from "../schedules/schedule-service.js";
 import type { EventHistory } from "../view/event-history.js";
 import type { JobLogs } from "../view/job-logs.js";
 import type { JobVerb } from "../watcher.js";
+import { protocolRefusal, withRelease } from "./client-release.js";
 import { assertMayUse, assertOwner, type Caller, nameOf, userOf } from "./ownership.js";
 import { pagedClientLink } from "./paged-client-link.js";
 import { accessRefusal } from "./request-access.js";
@@ -116,6 +117,7 @@ export class ClientService {
       path: clientPath,
       token: this.#token,
       access: "read",
+      protocols: servedProtocols,
       accept: (upgrade, peer) =>
         upgrade<ClientToCoordinator, CoordinatorToClient>(clientServiceCodec, (link) =>
           this.#accept(pagedClientLink(link), peer),
@@ -256,18 +258,13 @@ export class ClientService {
   #accept(link: ClientLink, peer: Peer): LinkHandlers<ClientToCoordinator> {
     return {
       onMessage: ({ requestId, protocolVersion: version, request }) => {
-        if (version !== protocolVersion) {
-          const message = `This coordinator uses protocol ${protocolVersion}, but the client uses protocol ${version}.`;
-          this.#refuse(link, requestId, { code: "PROTOCOL_MISMATCH", message });
-          return;
-        }
-        const refusal = accessRefusal(request, peer);
+        const refusal = protocolRefusal(version) ?? accessRefusal(request, peer);
         if (refusal !== undefined) {
           this.#refuse(link, requestId, refusal);
           return;
         }
         try {
-          this.#serve(link, { requestId, request }, peer);
+          this.#serve(link, { requestId, request: withRelease(request, version) }, peer);
         } catch (error) {
           this.#refuse(link, requestId, FanfoldError.from(error).toReport());
         }

@@ -1,5 +1,5 @@
 /** Checks the messages of workers, and translates them into inputs of the scheduler. */
-import { protocolVersion, type WorkerToCoordinator } from "@fanfold/protocol";
+import { protocolVersion, servedProtocols, type WorkerToCoordinator } from "@fanfold/protocol";
 import type { SchedulerInput, WorkerInfo } from "@fanfold/scheduler";
 import type { Peer } from "@fanfold/transport";
 
@@ -8,7 +8,7 @@ export type Hello = Extract<WorkerToCoordinator, { type: "workerHello" }>;
 /** Returns why a worker is not accepted. `known` is the connected worker with the same id. */
 export function helloRefusal(hello: Hello, peer: Peer, known: WorkerInfo | undefined): string | undefined {
   const { name } = hello.worker;
-  if (hello.protocolVersion !== protocolVersion)
+  if (!servedProtocols.includes(hello.protocolVersion))
     return `this coordinator uses protocol ${protocolVersion}, not ${hello.protocolVersion}`;
   // A worker's token does not allow it to speak for another worker.
   if (peer.name !== undefined && peer.name !== name)

@@ -8,6 +8,7 @@ import {
   type JobLogEntry,
   type Probed,
   type QuestionAnswered,
+  servedProtocols,
   type WorkerToCoordinator,
 } from "@fanfold/protocol";
 import { PhiAccrual, type SchedulerInput, type WorkerInfo } from "@fanfold/scheduler";
@@ -114,6 +115,7 @@ export class WorkerService {
       path: workerPath,
       token: this.#options.token,
       access: "work",
+      protocols: servedProtocols,
       accept: (upgrade, peer) =>
         upgrade<WorkerToCoordinator, CoordinatorToWorker>(coordinatorCodec, (link) =>
           pagedWorkerLink(link, this.#dependencies, (paged) => this.#accept(paged, peer)),

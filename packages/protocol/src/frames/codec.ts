@@ -38,7 +38,13 @@ export const defaultLane = "";
  * Bumped when a node of an older version could misread a message or a segment, refuse it as malformed, or draw another
  * conclusion from the same command.
  */
-export const protocolVersion = 14;
+export const protocolVersion = 15;
+
+/**
+ * The protocols of the workers and clients that a coordinator accepts, so that a cluster can be upgraded under running jobs. Nothing
+ * is translated: newer fields occur only in jobs that need a newer worker (`release` in `JobSpec`).
+ */
+export const servedProtocols: readonly number[] = [14, protocolVersion];
 
 /** The largest frame. A bundle has at most 32 MiB, and long lists are sent in pages. */
 export const frameBytesMax: number = 64 * 1024 * 1024;
