@@ -22,9 +22,9 @@ describe.skipIf(!hasPython(["deltalake", "pyarrow"], "loads of bad input"))(
       expect(await loaded({ reload: [project.put("a.jsonl", ["{"])] })).toBe(2);
       project.put("a.jsonl", [{ id: 1 }, { id: 9 }]);
       project.put("b.jsonl", [{ id: 2 }, { id: 3 }]);
-      expect(await loaded()).toBe(1);
+      await expect(loaded()).rejects.toThrow(/loaded: \S+a\.jsonl\. .*other new files are loaded/);
       project.put("b.jsonl", [{ id: 2 }]);
-      expect(await loaded()).toBe(0);
+      await expect(loaded()).rejects.toThrow(/a\.jsonl, \S+b\.jsonl/);
       expect(await rowsOf(project.table, "select id from t")).toEqual(["1", "2", "3"]);
     });
 

@@ -57,15 +57,14 @@ describe("newFiles()", () => {
     const [one] = [project.put("1.jsonl", [1]), project.put("old/2.jsonl", [2])];
     await project.run();
     appendFileSync(one, "3\n");
-    const result = await project.run();
-    expect([result.newFiles?.loaded, warningsOf(result)]).toEqual([
-      0,
-      expect.stringMatching(/have changed.*1\.jsonl/),
-    ]);
+    await expectFailure(project.run(), "INPUT_CHANGED", /have changed.*1\.jsonl/);
+    project.put("5.jsonl", [5]);
+    await expectFailure(project.run(), "INPUT_CHANGED", /1\.jsonl.*other new files are loaded/);
+    expect(project.lines("a")).toEqual(["1", "2", "5"]);
     await expectFailure(project.run({ reload: join(project.input, "4*") }), "USAGE", "matches no file");
     await project.run({ reload: [join(project.input, "1.*"), join(project.input, "old")] });
     expect(warningsOf(await project.run())).toBe("");
-    expect(project.lines("a")).toEqual(["1", "1", "2", "2", "3"]);
+    expect(project.lines("a")).toEqual(["1", "1", "2", "2", "3", "5"]);
   });
 
   it("loads a new file with several hard links once", async () => {
@@ -89,9 +88,9 @@ describe("newFiles()", () => {
     expect(warningsOf(await project.run())).toBe("");
     renameSync(one, join(project.input, "rotated.jsonl"));
     project.put("1.jsonl", [22]);
-    expect(warningsOf(await project.run())).toMatch(/other paths.*rotated\.jsonl/);
+    expect(warningsOf(await project.run({ recover: "ignore" }))).toMatch(/other paths.*rotated\.jsonl/);
     appendFileSync(join(project.input, "rotated.jsonl"), "3\n");
-    expect(warningsOf(await project.run())).toMatch(/have changed.*rotated\.jsonl/);
+    await expectFailure(project.run(), "INPUT_CHANGED", /have changed[^.]*rotated\.jsonl\. /);
     expect(project.lines("a")).toEqual(["1"]);
   });
 
@@ -142,16 +141,17 @@ describe("newFiles()", () => {
     expect((await project.run(options)).newFiles?.loaded).toBe(0);
   });
 
-  it("warns that a plain output which is added to the job lacks earlier files", async () => {
+  it("fills a plain output that is added to the job, or was left out of a run", async () => {
     const project = loading();
     project.put("1.jsonl", [1]);
     await project.run();
     project.put("2.jsonl", [2]);
     project.define("newFiles(jsonLines())", "a: rows, b: rows");
-    expect(warningsOf(await project.run())).toMatch(/^[^\n]*output "b" was not in the previous run[^\n]*$/);
+    await project.run();
     project.put("3.jsonl", [3]);
-    expect(warningsOf(await project.run())).toBe("");
-    expect(project.lines("b")).toEqual(["2", "3"]);
+    await project.define("newFiles(jsonLines())", "b: rows").run();
+    await project.define("newFiles(jsonLines())", "a: rows, b: rows").run();
+    expect([project.lines("a"), project.lines("b")].map(String)).toEqual(["1,2,3", "1,2,3"]);
   });
 
   it("fills a table that is added to the job from all files, and needs them for that", async () => {
@@ -176,7 +176,9 @@ describe("newFiles()", () => {
     for (const [n, name] of ["one", "constructor", "one", "constructor"].entries()) {
       project.put(`${n}.jsonl`, [n]);
       const code = `name: "${name}", input: newFiles(jsonLines()), map: (n, emit) => emit(n, "${name}")`;
-      expect((await project.save(`export default defineJob({ ${code} });`).run()).newFiles?.loaded).toBe(
+      project.save(`export default defineJob({ ${code} });`);
+      if (n === 1) await expectFailure(project.run(), "OUTPUT_UNWRITABLE", /A job named one.*--recover all/);
+      expect((await project.run(n === 1 ? { recover: "all" } : {})).newFiles?.loaded).toBe(
         Math.min(n + 1, 2),
       );
     }

@@ -61,13 +61,13 @@ describe.skipIf(!hasReaders).each(["files", "delta"] as const)("an output of %s"
     expect(await ids()).toEqual([6, 7]);
   });
 
-  it("uses a key for an empty day, but not for a failed run", async () => {
+  it("uses no key for a failed run, or one without rows", async () => {
     const { out, save, ids } = newTable();
     const broken = from(rowsOf(1, [9])).filter(() => expect.unreachable());
     await expect(broken.save(out, writers[kind], keyed("a"))).rejects.toThrow();
     await save(rowsOf(1, [1]), keyed("a"));
     await save([], keyed("b"));
-    expect([(await save(rowsOf(2, [2]), keyed("b"))).isRepeat, await ids()]).toEqual([true, [1]]);
+    expect([(await save(rowsOf(2, [2]), keyed("b"))).rows, await ids()]).toEqual([1, [1, 2]]);
   });
 
   it("replaces exactly the stated partition, and refuses a row outside it", async () => {
@@ -127,6 +127,7 @@ it.each([{ mode: "append" }, stated({ shop: 1 })] as const)(
 it("a custom sink gets the key, and is not called once the folder has it", async () => {
   const [out, seen] = [join(tempFolder(), "out"), [] as unknown[]];
   const sink: TransactionalSink = {
+    honors: ["once"],
     prepare() {},
     commit: ({ jobName, once }) => void seen.push([jobName, once]),
     abort() {},
@@ -134,6 +135,8 @@ it("a custom sink gets the key, and is not called once the folder has it", async
   for (const key of ["a", "a", "b"]) await saveAll(out, { sent: from([1]).write(sink) }, keyed(key));
   for (const key of ["c", "c"]) await from([1]).save(sink, keyed(key));
   expect(seen).toEqual([..."abcc"].map((key) => ["load", key]));
+  await expect(from([1]).save({ ...sink, honors: [] }, keyed("d"))).rejects.toThrow('honors: ["once"]');
+  await expect(from([1]).save(sink, stated({ day: 1 }))).rejects.toThrow('honors: ["partition"]');
 });
 
 it("keys are found at the end of a manifest that is longer than its head", async () => {

@@ -76,7 +76,7 @@ export const causes: Partial<Record<WarningCode, Cause>> = {
     files: { "1.txt": "a\n" },
     later: { "1.txt": "a\nb\n", "2.txt": "c\n" },
     earlier: 'from("$/*.txt", newFiles(textLines()))',
-    chain: 'from("$/*.txt", newFiles(textLines()))',
+    chain: 'from("$/*.txt", newFiles(textLines(), { ifChanged: "ignore" }))',
     options: { mode: "append" },
   },
   NUMBER_AMBIGUOUS: guessed("shop;amount\na;1.500\nb;2.250\n", '{ decimal: "," }'),

@@ -27,8 +27,8 @@ import {
   filesOf,
   folderMarks,
   manifestOf,
+  type NamedMark,
   type NewFiles,
-  type OutputMark,
   type OutputSite,
   type OutputState,
   outputExists,
@@ -124,14 +124,14 @@ class DeltaCommitter implements Committer {
 
   async state(read: readonly string[]): Promise<OutputState> {
     const isLoad = (this.#destination.loading ?? this.#destination.once) !== undefined;
-    const [tables, marks]: [TableBasis[], OutputMark[]] = [[], []];
+    const [tables, marks]: [TableBasis[], NamedMark[]] = [[], []];
     for (const target of this.#targets) {
       const { root, isMerged } = target;
       const isRead = await isTableAmong(root, read);
       if (!isLoad && !isRead && !isMerged) continue;
       const snapshot = await Snapshot.of(root);
       if (isRead || isMerged) tables.push({ root, version: snapshot.version, isRead });
-      if (isLoad) marks.push({ place: root, mark: target.markIn(snapshot) });
+      if (isLoad) marks.push({ ...(await target.stateIn(snapshot)), output: target.table.name ?? "part" });
     }
     return { tables, marks: [...marks, ...(this.#hasFiles ? await folderMarks(this.#destination) : [])] };
   }
@@ -309,12 +309,9 @@ class DeltaCommitter implements Committer {
 
   /** Returns the tables that have the job's commit, or undefined if a log cannot be read. */
   async #committedRoots(request: PublishRequest): Promise<readonly string[] | undefined> {
-    const snapshots = await Promise.all(this.#targets.map(({ root }) => snapshotFor(root, request))).catch(
-      () => undefined,
-    );
-    return snapshots
-      ?.filter((each, index) => this.#targets[index]!.isDone(each, request))
-      .map(({ root }) => root);
+    const rootIfDone = async (target: TableTarget): Promise<readonly string[]> =>
+      (await target.isDone(await snapshotFor(target.root, request), request)) ? [target.root] : [];
+    return (await Promise.all(this.#targets.map(rootIfDone)).catch(() => undefined))?.flat();
   }
 
   /**
@@ -324,7 +321,7 @@ class DeltaCommitter implements Committer {
     const open: OpenTable[] = [];
     for (const target of this.#targets) {
       const snapshot = await (request ? snapshotFor(target.root, request) : Snapshot.of(target.root));
-      if (request !== undefined && target.isDone(snapshot, request)) continue;
+      if (request !== undefined && (await target.isDone(snapshot, request))) continue;
       await target.check(snapshot);
       if (request !== undefined) target.checkForms(snapshot);
       open.push({ target, snapshot });

@@ -78,8 +78,8 @@ export class TableCommit {
   ): Promise<void> {
     const { target, snapshot, request } = this.#change;
     if (this.#isSkipped) return;
-    const isCommitted = (): boolean => target.isDone(snapshot, request);
-    for (let tries = 0; !isCommitted(); tries += 1) {
+    const isCommitted = (): Promise<boolean> => target.isDone(snapshot, request);
+    for (let tries = 0; !(await isCommitted()); tries += 1) {
       if (tries === triesMax) throw new Error(`other writers committed first ${triesMax} times`);
       this.#entry ??= await this.#stage();
       if (!(await isJobOpen())) throw new Error("the job was discarded before its commit");
@@ -90,7 +90,7 @@ export class TableCommit {
       // Read only up to the version that was just written, so that its checkpoint is written even if other
       // writers have committed since.
       await snapshot.update(version).catch(unlessAbsent);
-      if (!isCommitted()) await snapshot.update();
+      if (!(await isCommitted())) await snapshot.update();
     }
   }
 

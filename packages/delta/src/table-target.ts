@@ -9,10 +9,14 @@ import {
   columnTypeText,
   FanfoldError,
   leavesOf,
-  loadConflictText,
-  loadOutcome,
+  type MarkStep,
   type MergeMode,
+  markAfter,
+  markConflict,
+  markOutcome,
+  markStepOf,
   nestingOf,
+  type OutputMark,
   type OutputTable,
   type TableKind,
   withFlags,
@@ -36,6 +40,7 @@ import { checkTableOwner, hasChangedSince } from "./own-table.js";
 import { PartitionFilter } from "./partition-filter.js";
 import { inUtc } from "./partition-zones.js";
 import { ReplacedPartitions, rowsOf, type WrittenFile } from "./replaced-rows.js";
+import { markIn } from "./restored-marks.js";
 import type { Snapshot } from "./snapshot.js";
 import { transactionOf } from "./table-jobs.js";
 import { canCopy } from "./table-layout.js";
@@ -44,6 +49,7 @@ import { canCopy } from "./table-layout.js";
 const leftFile = /(^|\/)part-[\w-]+-\d{5,}\.parquet$/;
 
 const oncePrefix = "fanfold-once-";
+const loadPrefix = "fanfold-load-";
 
 export class TableTarget {
   /** The prefix of the table's files, relative to the output folder. */
@@ -58,6 +64,9 @@ export class TableTarget {
   readonly #destination: Destination;
   readonly #options: TableKind;
   readonly #stated: PartitionFilter | undefined;
+  readonly #step: MarkStep | undefined;
+  /** The job's mark in the version that was last asked about. */
+  #mark: { readonly version: number; readonly mark: number | undefined } | undefined;
 
   /** @throws `JOB_INVALID` for columns that a Delta table cannot have */
   constructor(table: OutputTable, destination: Destination) {
@@ -79,6 +88,7 @@ export class TableTarget {
     if (problem !== undefined) throw new FanfoldError("JOB_INVALID", `delta(): ${problem}`);
     this.forms = formsIn(destination, name);
     this.#declared = fields;
+    this.#step = markStepOf(destination, name);
     this.#fields = fields.map((field) => loggedFieldOf(field)!);
     this.#stated = destination.partition && new PartitionFilter(destination.partition, this.#fields);
   }
@@ -87,9 +97,24 @@ export class TableTarget {
     return this.#options.upsert !== undefined;
   }
 
-  /** Returns the id of the list of files that the job has loaded into this version, or 1 if it has the job's key; else 0. */
-  markIn(snapshot: Snapshot): number {
-    return Number(snapshot.transactionVersion(this.#loadTransaction) ?? 0);
+  /** Returns the job's mark in this version, and those of other jobs. */
+  async stateIn(snapshot: Snapshot): Promise<OutputMark> {
+    const [mark, [prefix, suffix]] = [await this.#markIn(snapshot), this.#affixes];
+    const others: (readonly [string, number])[] = [];
+    for (const { appId } of mark ? [] : snapshot.transactions()) {
+      const name = appId.slice(prefix.length, appId.length - suffix.length);
+      if (appId !== prefix + name + suffix || name.includes(" ") || appId === this.#loadTransaction) continue;
+      const other = await markIn(snapshot, appId);
+      if (other) others.push([name, other]);
+    }
+    const unmarked = !mark && snapshot.files.size > 0 && { unmarked: snapshot.metadata!.id };
+    return {
+      place: this.root,
+      mark: mark ?? 0,
+      others,
+      ...unmarked,
+      ...(mark === undefined && { isUnknown: true }),
+    };
   }
 
   hasCommit(snapshot: Snapshot, jobId: string): boolean {
@@ -97,13 +122,9 @@ export class TableTarget {
   }
 
   /** Whether the table has the job's rows, or those that another run has made of the same new files, which it reports. */
-  isDone(snapshot: Snapshot, { jobId, onAlreadyLoaded }: PublishRequest): boolean {
-    const load = this.#destination.basis?.load;
+  async isDone(snapshot: Snapshot, { jobId, onAlreadyLoaded }: PublishRequest): Promise<boolean> {
     if (this.hasCommit(snapshot, jobId)) return true;
-    const mark = this.markIn(snapshot);
-    const isLoaded = load
-      ? loadOutcome(load, mark) === "skip"
-      : this.#destination.once !== undefined && mark === 1;
+    const isLoaded = (await this.#outcomeIn(snapshot)) === "skip";
     if (isLoaded) onAlreadyLoaded?.(this.table.name ?? "part");
     return isLoaded;
   }
@@ -113,7 +134,7 @@ export class TableTarget {
     return (
       this.#options.upsert?.mode !== undefined &&
       ["inserted", "updated", "deleted"].every((name) => counters[counterOf(this.table.name, name)] === 0) &&
-      (this.#destination.basis?.load ?? this.#destination.once) === undefined &&
+      this.#step === undefined &&
       snapshot.version >= 0 &&
       this.#schemaChange(snapshot).length === 0
     );
@@ -132,10 +153,8 @@ export class TableTarget {
     );
     if (problem !== undefined) throw new FanfoldError("JOB_INVALID", `delta(): ${problem}`);
     await checkTableOwner(snapshot, owner);
-    if (basis?.load !== undefined && loadOutcome(basis.load, this.markIn(snapshot)) !== "commit")
-      throw new FanfoldError("OUTPUT_CONFLICT", loadConflictText(this.root), {
-        details: { path: this.root },
-      });
+    if (basis !== undefined && (await this.#outcomeIn(snapshot)) === "conflict")
+      throw markConflict(this.#step!, this.root);
     const read = this.#readVersion;
     if (read !== undefined && (await hasChangedSince(read, snapshot)))
       throw this.#refusal(
@@ -163,9 +182,26 @@ export class TableTarget {
     return this.#options.upsert?.mode ?? "upsert";
   }
 
+  /** The texts before and after a job's name in the id of its mark's transaction. */
+  get #affixes(): readonly [string, string] {
+    const { once } = this.#destination;
+    return once ? [oncePrefix, ` ${once.key}`] : [loadPrefix, ""];
+  }
+
   get #loadTransaction(): string {
     const { once, loading } = this.#destination;
-    return once ? `${oncePrefix}${once.name} ${once.key}` : `fanfold-load-${loading?.name}`;
+    return this.#affixes.join((once ?? loading)?.name);
+  }
+
+  async #markIn(snapshot: Snapshot): Promise<number | undefined> {
+    const { version } = snapshot;
+    if (this.#mark?.version !== version)
+      this.#mark = { version, mark: await markIn(snapshot, this.#loadTransaction) };
+    return this.#mark.mark;
+  }
+
+  async #outcomeIn(snapshot: Snapshot): Promise<ReturnType<typeof markOutcome> | undefined> {
+    return this.#step && markOutcome(this.#step, (await this.#markIn(snapshot)) ?? 0);
   }
 
   get #readVersion(): number | undefined {
@@ -258,8 +294,7 @@ export class TableTarget {
       this.root,
       removed.reduce((sum, file) => sum + rowsOf(file), 0),
     );
-    const { basis, once, force } = this.#destination;
-    const mark = once ? 1 : basis?.load?.to;
+    const [{ force }, mark] = [this.#destination, markAfter(this.#step)];
     // A transaction cannot be removed, so version 0 stands for a forgotten key.
     const forgotten = snapshot
       .transactions()

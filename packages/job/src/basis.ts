@@ -8,15 +8,40 @@ export interface Basis {
   readonly load?: Load;
   /** Set if all outputs have the run's key, so that it has nothing to do. */
   readonly isRepeat?: true;
-  /** Set for an append: digests of the inputs as they were named and, if all are files, as they were listed. */
+  /** Set for a run with a key: the mark under which outputs store it. See `marks.ts`. */
+  readonly digest?: number;
+  /** Set for the commit of a run with a key, if it has no rows. */
+  readonly isEmpty?: true;
+  /** For each output that has no mark, and that the user has said to have the rows of one: that mark. */
+  readonly adopted?: readonly { readonly output: string; readonly mark: number }[];
+  /** Set if loaded files have changed. The run loads the others, and then fails with this message. */
+  readonly changed?: string;
+  /** Set for an append without a key or a load. */
   readonly origin?: Origin;
   /** For each sink or table that has one, the description by which tasks check and store its rows. */
   readonly sinks: readonly { readonly output: string; readonly description: string }[];
 }
 
-/** Tells whether two runs write the same rows. */
-interface Origin {
+/** An output's mark (`marks.ts`) before the first task. */
+export interface OutputMark {
+  /** Names the output in messages. */
+  readonly place: string;
+  readonly mark: number;
+  /** The marks of jobs with other names, for their loads or for the same key. */
+  readonly others?: readonly (readonly [name: string, mark: number])[];
+  /** Set if the output has rows and no mark. It is the table's id, or else empty. */
+  readonly unmarked?: string;
+  /** Set if the output was rolled back to a state whose mark is unknown. */
+  readonly isUnknown?: true;
+}
+
+/** Digests that tell whether two runs write the same rows. */
+export interface Origin {
+  /** The job's name and parameters. */
   readonly asked: string;
+  /** The paths of each input, as they were named. */
+  readonly names?: readonly (readonly string[])[];
+  /** The listed files, if all inputs are files. */
   readonly found?: string;
 }
 
@@ -84,12 +109,6 @@ export function rowsBehind(load: Load | undefined, hasCommitted: boolean): numbe
   return load?.rows?.[hasCommitted ? "waiting" : "found"];
 }
 
-/** Decides what an output with this mark does with the rows of a load. */
-export function loadOutcome({ from, to, ahead }: Load, mark: number): "commit" | "skip" | "conflict" {
-  if (mark === to || ahead.includes(mark)) return "skip";
-  return mark === from ? "commit" : "conflict";
-}
-
 /**
  * Whether a run only lets some outputs catch up with the others, so that the new files or rows need another one. With `reload`,
  * that one would read the chosen files a second time.
@@ -97,11 +116,6 @@ export function loadOutcome({ from, to, ahead }: Load, mark: number): "commit" |
 export function needsAnotherRun(load: Load | undefined, reload: unknown): boolean {
   if (load === undefined || load.ahead.length === 0 || reload !== undefined) return false;
   return load.waiting > 0 || load.rows !== undefined;
-}
-
-/** Returns the message of the conflict between two runs that load into `place`. */
-export function loadConflictText(place: string): string {
-  return `Another run of this job has loaded into ${place} since this one began, so this one adds nothing. Run it again to load what is still new.`;
 }
 
 /** Returns the name of the internal output in which the tasks of a merge report their files. */

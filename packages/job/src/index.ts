@@ -29,7 +29,6 @@ export {
   aggregatorSignature,
   aggregatorText,
   all,
-  type Composition,
   composed,
   fieldsTakenBy,
   isComposition,
@@ -58,12 +57,12 @@ export {
   isIdle,
   isMergeOutput,
   type Load,
-  loadConflictText,
-  loadOutcome,
   loadSummary,
   mergeOutputOf,
   type NewRowCounts,
   needsAnotherRun,
+  type Origin,
+  type OutputMark,
   rowsBehind,
   type TableBasis,
 } from "./basis.js";
@@ -132,7 +131,7 @@ export {
 export { responseHeaderOf } from "./errors/response-header.js";
 export { isTransientError } from "./errors/transient-error.js";
 export { userStack } from "./errors/user-stack.js";
-export { withFlags } from "./errors/with-flags.js";
+export { recoverWith, withFlags } from "./errors/with-flags.js";
 export { hideQueriesIn, shownJson, withoutQuery } from "./errors/without-query.js";
 export { type ArrowOptions, arrow } from "./formats/arrow.js";
 export type { CompressionOption } from "./formats/compression.js";
@@ -195,7 +194,6 @@ export {
   sourceColumns,
   type TextDecoding,
   type TextEncoding,
-  type TextReaderSpec,
   type Writer,
   type WriterSpec,
   type XlsxSpec,
@@ -313,15 +311,16 @@ export {
   type ReducerSpec,
   type ValueEmitted,
 } from "./mappers.js";
+export { forCommit, type MarkStep, markAfter, markConflict, markOutcome, markStepOf } from "./marks.js";
 export {
   idleLoadWarnings,
   isUpdate,
-  keyTakenWarning,
   type OutputMode,
   type OutputOptions,
   type OutputTable,
   outputModes,
   outputOptionsOf,
+  takenWarnings,
 } from "./output-options.js";
 export {
   type Partitioner,
@@ -429,7 +428,7 @@ export {
 } from "./transactional-sink.js";
 export { hasFields, hasToJson, isBuiltInValue } from "./values/built-in-values.js";
 export { copyOf, fieldsBesideElements } from "./values/copy-of.js";
-export { Decimal, hasDecimal, shortestText } from "./values/decimal.js";
+export { Decimal, hasDecimal } from "./values/decimal.js";
 export { inSmallerUnit, msOfDuration } from "./values/duration.js";
 export {
   hasMoreThanFields,
@@ -483,7 +482,6 @@ export {
   type Warn,
   type Warning,
   WarningList,
-  type WarningTexts,
   warningLine,
   warningOf,
   warningsIn,

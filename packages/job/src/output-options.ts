@@ -1,6 +1,7 @@
 import type { Basis } from "./basis.js";
 import type { WriterSpec } from "./formats/format.js";
 import type { SkippedInput } from "./formats/skipped-input.js";
+import type { MarkStep } from "./marks.js";
 import type { Warning } from "./warning-list.js";
 
 /** How a job changes an existing output: it adds its files, or replaces the partitions that it writes and keeps the others. */
@@ -22,6 +23,8 @@ export interface OutputOptions {
     readonly reload: readonly string[];
     /** The checks that demand some of the new rows. */
     readonly checks?: readonly string[];
+    /** The subfolders of plain files, each of which has its own mark; the output folder itself is `""`. Without it, they share one. */
+    readonly folders?: readonly string[];
   };
   /** Set if each output takes the rows of this name and key only once. */
   readonly once?: {
@@ -39,6 +42,8 @@ export interface OutputOptions {
   readonly partition?: Readonly<Record<string, string>>;
   /** With `replace-partitions` and without `partition`: the largest share of its rows that a partition may lose. */
   readonly maxDeleted?: number;
+  /** The user's answers to refusals, such as `finish=JOB`. */
+  readonly recover?: readonly string[];
   /** Set once the inputs are listed, if the job depends on the state of its outputs. */
   readonly basis?: Basis;
   /** Set for one task or sink, if the stages before it have skipped input. It is never stored. */
@@ -53,7 +58,7 @@ export interface OutputTable {
 
 /** Picks the output's options from a larger object. */
 export function outputOptionsOf(options: OutputOptions): OutputOptions {
-  const { force, mode, tables, loading, once, partition, maxDeleted, basis } = options;
+  const { force, mode, tables, loading, once, partition, maxDeleted, recover, basis } = options;
   return {
     force,
     ...(mode && { mode }),
@@ -62,14 +67,19 @@ export function outputOptionsOf(options: OutputOptions): OutputOptions {
     ...(once && { once }),
     ...(partition && { partition }),
     ...(maxDeleted !== undefined && { maxDeleted }),
+    ...(recover && { recover }),
     ...(basis && { basis }),
   };
 }
 
-/** Returns the advice for an output that takes no rows, because it has got the run's key meanwhile or in an earlier try. */
-export function keyTakenWarning(place: string, key: string): Warning {
-  const text = `${place} already has the rows of the key ${JSON.stringify(key)}, so this run adds none there`;
-  return { code: "COMMIT_REPORT", text };
+/** Returns the advice for an output that takes no rows, because another run has brought them. A run that catches up expects that. */
+export function takenWarnings(place: string, step: MarkStep | undefined): readonly Warning[] {
+  if (step === undefined || step.ahead.length > 0) return [];
+  const rows =
+    step.key === undefined
+      ? "these rows from another run"
+      : `the rows of the key ${JSON.stringify(step.key)}`;
+  return [{ code: "COMMIT_REPORT", text: `${place} already has ${rows}, so this run adds none there` }];
 }
 
 /** Whether the job may change an existing output. In a store, its files then go next to the old ones, with the job's id in their names. */

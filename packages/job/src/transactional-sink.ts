@@ -1,10 +1,11 @@
 /** The interface of custom sinks, which take part in a job's atomic commit. */
 
-import type { Load } from "./basis.js";
+import type { OutputMark } from "./basis.js";
 import type { ExactTimeType } from "./formats/exact-types.js";
 import type { SourceContext, SourceSpec } from "./formats/format.js";
 import type { MergeCounts } from "./formats/merge-options.js";
 import type { SkippedInput } from "./formats/skipped-input.js";
+import type { MarkStep } from "./marks.js";
 import type { WarningCode } from "./warning-codes.js";
 import { type Warn, warningOf } from "./warning-list.js";
 
@@ -31,6 +32,8 @@ export interface SinkTransaction {
  * idempotent: use `jobId` to find out what has already been done.
  */
 export interface TransactionalSink<V = unknown> {
+  /** The fields of a transaction that the sink acts on. A run with `once` or `partition` is refused unless that is listed. */
+  readonly honors?: readonly ("once" | "partition")[];
   /** Called before the first task. It should throw if `prepare` is certain to fail, for example because a table does not exist. */
   check?(transaction: SinkTransaction): void | Promise<void>;
   /**
@@ -56,7 +59,7 @@ export function sinkWarner(warn: Warn): SinkWarn {
 
 /** The transaction as built-in sinks get it. */
 export interface LoadingTransaction extends SinkTransaction {
-  readonly load?: Load | undefined;
+  readonly load?: MarkStep | undefined;
   /** Call it if the sink takes no rows, because another run has loaded the same files. */
   readonly onAlreadyLoaded?: (() => void) | undefined;
   readonly skipped?: SkippedInput | undefined;
@@ -70,8 +73,8 @@ export interface LoadingTransaction extends SinkTransaction {
 
 /** The state of a sink before the first task. */
 export interface SinkState {
-  /** Set if it was asked for: where the rows go, and the mark (see `Load`) that the job has there. */
-  readonly loaded?: { readonly place: string; readonly mark: number };
+  /** Set if it was asked for: where the rows go, and the mark that the job has there. */
+  readonly loaded?: OutputMark;
   /** The argument for `rowCheck`. */
   readonly description?: string;
 }

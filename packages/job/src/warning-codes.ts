@@ -44,7 +44,7 @@ export const doubtCodes: Readonly<Record<DoubtCode, Explanation>> = {
     "Narrow the input with a glob, or use the reader of that kind of table.",
   ],
   FILE_CHANGED: [
-    "A file has changed after `newFiles()` loaded it, and is not read again.",
+    "A file has changed after `newFiles()` loaded it, and is not read again because of the option `ifChanged`.",
     "Load it again with `--reload`, into an output with a key.",
   ],
   NUMBER_AMBIGUOUS: [
@@ -160,7 +160,7 @@ export const doubtCodes: Readonly<Record<DoubtCode, Explanation>> = {
     "To keep those, use `--mode replace-partitions`. If they should go, ignore this code.",
   ],
   OUTPUT_INCOMPLETE: [
-    "An output keeps outdated rows, lacks rows of earlier loads, or cannot be written atomically.",
+    "An output keeps outdated rows, or cannot be written atomically.",
     "Follow the message, or write the whole output again.",
   ],
   UNCLASSIFIED: [

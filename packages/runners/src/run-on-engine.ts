@@ -182,8 +182,9 @@ async function listed(
     partition: options.partition,
   };
   const splits: (readonly Split[])[] = [];
+  const run = { name: spec.name, params };
   const basis = await listJob(
-    { ...options, jobId, sources, out, folders: foldersOf(spec).slice(1), isAlone: true },
+    { ...options, jobId, sources, out, folders: foldersOf(spec).slice(1), isAlone: true, run },
     {
       open: hasCode ? (part) => openJob(code, { ...opening, ...part }) : undefined,
       warn,

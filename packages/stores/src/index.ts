@@ -67,7 +67,6 @@ export {
   type ManifestHead,
   type ManifestPart,
   manifestName,
-  markOf,
   namesOf,
   pendingName,
   uncountedNames,

@@ -2,7 +2,7 @@
  * The manifest of a published output: `_SUCCESS`, a JSON file that lists the output's files and names the job
  * that wrote them.
  */
-import type { OutputMode } from "@fanfold/job";
+import type { Origin, OutputMode } from "@fanfold/job";
 
 export const manifestName = "_SUCCESS";
 /**
@@ -38,16 +38,21 @@ export interface Manifest {
   readonly earlierJobs?: readonly string[];
   /** Set if the output has replaced one in an object store: the last job that wrote that one. */
   readonly follows?: string;
-  /** For each job that loads new files here, by name: the id of the list of the files that it has loaded. */
+  /** The marks of loads. That under a job's name holds for its outputs in `loaded`, and each of its other outputs has one under `JOB/OUTPUT`. */
   readonly loads?: Readonly<Record<string, number>>;
   /** For each of those jobs: the plain outputs of its last load. */
   readonly loaded?: Readonly<Record<string, readonly string[]>>;
+  /** Set by an append without a key or a load. It has only the first path of each input. */
+  readonly origin?: Origin;
   /** The outputs of a pipeline in an object store, where an empty output has no folder. */
   readonly outputs?: readonly string[];
   readonly files: readonly ManifestFile[];
   readonly counters: Readonly<Record<string, number>>;
   readonly totals: Readonly<Record<string, number>>;
-  /** The keys of `once`, by `JOB/OUTPUT`, or `JOB/` for the folder itself. They follow the files, because the head has a limited size. */
+  /**
+   * The keys of `once`, by `JOB/OUTPUT`, or `JOB/` for the folder itself. A key may be followed by a tab and its digest. They follow
+   * the files, because the head has a limited size.
+   */
   readonly once?: Readonly<Record<string, readonly string[]>>;
   /**
    * Set only in an additional folder: the job's main folder. Both are committed together, and the main folder
@@ -76,19 +81,13 @@ export type ManifestHead = Pick<
   | "follows"
   | "loads"
   | "loaded"
+  | "origin"
   | "folders"
 >;
 
 /** Whether the job has committed to the output with this manifest. */
 export function includesJob(manifest: ManifestHead | undefined, jobId: string): boolean {
   return manifest?.jobId === jobId || manifest?.earlierJobs?.includes(jobId) === true;
-}
-
-/** Returns the id of the list of files that a job has loaded into the output with this manifest; 0 for none. */
-export function markOf(manifest: ManifestHead | undefined, jobName: string): number {
-  return manifest?.loads !== undefined && Object.hasOwn(manifest.loads, jobName)
-    ? manifest.loads[jobName]!
-    : 0;
 }
 
 /**

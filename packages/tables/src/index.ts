@@ -3,10 +3,10 @@ export { combinedAsBefore, partsOfSplit } from "./input/combined-splits.js";
 export { earlyLogs, handOverListings } from "./input/early-listings.js";
 export { checkFileCount, type PlannedFile } from "./input/file-finder.js";
 export { listInputFiles, sizeOfFiles } from "./input/input-files.js";
-export type { OutputMark } from "./input/load-step.js";
 export type { Positions } from "./input/loaded-files.js";
 export { planSplits, splitsOfFiles } from "./input/plan-splits.js";
 export type { Cursor, Interval, Move } from "./input/position-load.js";
+export type { NamedMark } from "./input/unmarked-outputs.js";
 export { type Absence, absentInBoth } from "./kinds/absent-fields.js";
 export { givenRecordsReader, writeGivenRecords } from "./kinds/given-records.js";
 export { type JobBasis, openBasis } from "./kinds/job-basis.js";
@@ -53,7 +53,12 @@ export type {
 } from "./kinds/table-code.js";
 export { descriptionIn, formsIn, withTableForms, writerIn } from "./kinds/table-forms.js";
 export { provideInputFiles, taskPorts } from "./kinds/task-ports.js";
-export { type Committer, type Destination, type OutputState, tableRoot } from "./output/committer.js";
+export {
+  type Committer,
+  type Destination,
+  type OutputState,
+  tableRoot,
+} from "./output/committer.js";
 export { checkDeliverable, deliverOutputs, localValues } from "./output/delivered-outputs.js";
 export {
   discardDestination,
@@ -89,6 +94,7 @@ export { removeAbandoned } from "./output/updates/abandoned-jobs.js";
 export { withEarlierForms } from "./output/updates/earlier-forms.js";
 export { currentLockWaits } from "./output/updates/output-lock.js";
 export { limitsLosses, outsideError, PartitionRows } from "./output/updates/replaced-partitions.js";
+export { checkStoppedJob } from "./output/updates/stopped-job.js";
 export { TableUpdate } from "./output/updates/table-update.js";
 export { firstRows } from "./survey/first-rows.js";
 export { guessReader, type SkipLimits } from "./survey/guess-reader.js";

@@ -37,6 +37,17 @@ export interface Place {
   readonly isFurther?: boolean;
 }
 
+/** Returns what the listing tells of an append without a key, if its input is known by its rows. */
+export function originOf(
+  rows: readonly unknown[],
+  { mode, once, loading }: Partial<PublishRequest>,
+): Pick<PublishRequest, "basis"> {
+  const origin = { asked: JSON.stringify(rows), names: [], found: "files" };
+  return mode === "append" && (once ?? loading) === undefined
+    ? { basis: { tables: [], sinks: [], origin } }
+    : {};
+}
+
 /** A pipeline whose one task has written rows such as "mon a" to the table `sales`. With `keepsNames`, its files have no job id, as those of `wholeFiles()`. */
 export async function nightlyJob(
   out: string,
@@ -72,6 +83,7 @@ export async function nightlyJob(
     totals,
     inFolders: true,
     outputNames: ["sales"],
+    ...originOf(rows, options),
     ...options,
   };
 }

@@ -168,16 +168,18 @@ test("newFiles() on a disk chooses again after an append, and counts each file o
     out: target,
     name: "copy",
     reload: [],
-    marks: [{ place: target, mark: 0 }],
+    marks: [{ output: "part", place: target, mark: 0 }],
+    recover: [],
     warn() {},
   });
-  const selection = load.files.selection(newFiles(csv(), { minAge: "0s", maxFiles: 1 }).reader as ReaderSpec);
+  const reader = newFiles(csv(), { minAge: "0s", maxFiles: 1 }).reader as ReaderSpec;
+  const selection = load.files.selection({ inputs: [out], reader });
   const choose = vi.fn(selection.choose).mockImplementationOnce(async (files) => {
     await update(out, ["d3 c"]);
     return selection.choose(files);
   });
   expect(await listInputFiles([out], { selection: { ...selection, choose } })).toHaveLength(1);
-  expect(await load.end(true)).toMatchObject({ waiting: 2 });
+  expect(await load.end(true)).toMatchObject({ load: { waiting: 2 } });
 });
 
 test("looking for a column that an old CSV file lacks gives no warning", async () => {

@@ -40,6 +40,7 @@ export interface SubmissionOptions extends InputOptions {
   readonly once?: string;
   readonly partition?: readonly string[];
   readonly maxDeleted?: number;
+  readonly recover?: readonly string[];
   readonly incremental?: boolean;
   readonly json: boolean;
   readonly quiet: boolean;
@@ -71,6 +72,7 @@ export function submitOptions(
     | "once"
     | "partition"
     | "maxDeleted"
+    | "recover"
   >,
 ): Omit<SubmitOptions, "inputs"> {
   const given = new Map(Object.entries(options));
@@ -85,6 +87,7 @@ export function submitOptions(
     ...(options.once !== undefined && { once: options.once }),
     ...(options.partition && { partition: partitionOf(options.partition) }),
     ...(options.maxDeleted !== undefined && { maxDeleted: options.maxDeleted }),
+    ...(options.recover && { recover: options.recover }),
     ...(options.external === undefined ? {} : { external: options.external }),
     ...(options.file?.length && { files: options.file }),
     ...(options.secret?.length && { secrets: options.secret }),

@@ -219,4 +219,7 @@ export const runIdentity: readonly Option[] = [
     "--max-deleted <share>",
     "with replace-partitions: the share of its rows that a partition may lose (default: 0.5)",
   ).argParser((text: string) => (text.trim() === "" ? Number.NaN : Number(text))),
+  new Option("--recover <answer>", "answer a refusal that names this option; may be repeated").argParser(
+    (text: string, earlier: readonly string[] = []) => [...earlier, text],
+  ),
 ];

@@ -319,6 +319,8 @@ function checkSchedule(options: AnyOptions): void {
     );
   if (reload !== undefined)
     throw refusal("Every run of a schedule would load the files of --reload again. Submit that job once.");
+  if (options.recover !== undefined)
+    throw refusal("--recover answers the refusal of one run. Submit that job once.");
   if (once !== undefined)
     throw refusal("With --once, only the first run of a schedule would write rows. Use --period.");
   if (period !== undefined && !["hour", "day", "month"].includes(period))

@@ -4,7 +4,6 @@
  */
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import { inspect } from "node:util";
 import {
   type AttemptProgress,
   type CallPorts,
@@ -172,10 +171,9 @@ export class ChainRun {
     const writesFile = sources.some(({ reader }) => reader.kind === "source" && reader.file !== undefined);
     if (out !== null || writesFile) this.#scope.area.makeFolder(dir);
     const splits: (readonly Split[])[] = [];
-    const words =
-      options.mode === "append" ? [...process.argv.slice(1), inspect(params, { depth: null })] : [];
+    const run = { name: jobName, params, words: process.argv.slice(1), areStreams: streams.map(Boolean) };
     const listing = listJob(
-      { ...options, jobId, sources, out, folders: [], sourcesOut: join(dir, "sources"), splitBytes, words },
+      { ...options, jobId, sources, out, folders: [], sourcesOut: join(dir, "sources"), splitBytes, run },
       {
         warn,
         async open(part) {

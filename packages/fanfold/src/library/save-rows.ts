@@ -39,6 +39,7 @@ const saveOptions: OptionNames<SaveOptions> = {
   once: [],
   partition: [],
   maxDeleted: [],
+  recover: [],
   name: [],
 };
 

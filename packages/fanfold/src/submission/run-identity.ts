@@ -1,4 +1,4 @@
-/** Turns `once`, `partition` and `maxDeleted` into options of a job's outputs, and refuses them where an output could not honour them. */
+/** Turns `once`, `partition`, `maxDeleted` and `recover` into options of a job's outputs, and refuses them where an output could not honour them. */
 import type { Compiled } from "@fanfold/dataflow";
 import {
   extensionOf,
@@ -15,6 +15,7 @@ interface Given extends Pick<OutputOptions, "mode" | "loading"> {
   readonly once?: string | undefined;
   readonly partition?: Readonly<Record<string, string | number>> | undefined;
   readonly maxDeleted?: number | undefined;
+  readonly recover?: string | readonly string[] | undefined;
   readonly incremental?: boolean | undefined;
   readonly skipBadFiles?: number | undefined;
 }
@@ -30,8 +31,14 @@ const usage = (message: string): FanfoldError => new FanfoldError("USAGE", messa
 export function identityOf(
   code: Compiled,
   given: Given,
-): Pick<OutputOptions, "once" | "partition" | "maxDeleted"> {
-  const limit = limitOf(given);
+): Pick<OutputOptions, "once" | "partition" | "maxDeleted" | "recover" | "loading"> {
+  const { loading } = given;
+  const folders = foldersOf(code);
+  const limit = {
+    ...limitOf(given),
+    ...recoveryOf(given),
+    ...(loading && { loading: { ...loading, folders: folders.length > 0 ? folders : [""] } }),
+  };
   if (given.once === undefined && given.partition === undefined) return limit;
   const flag = given.once === undefined ? withFlags`--partition` : withFlags`--once`;
   if (code.pipeline?.outputs.some(({ isWrittenByCalls }) => isWrittenByCalls))
@@ -45,11 +52,27 @@ export function identityOf(
   );
   if (old !== undefined)
     throw usage(`${flag} needs Fanfold 0.10.0 or later in the project that has the sink ${old[0]}.`);
+  for (const [name, sink] of Object.entries(code.sinks))
+    for (const option of ["once", "partition"] as const)
+      if (given[option] !== undefined && extensionOf(sink) === undefined && !sink.honors?.includes(option))
+        throw usage(
+          `The sink${name === "part" ? "" : ` of the output ${name}`} does not say that it acts on ${option}, so it could take rows twice. Make it use transaction.${option}, and give it honors: ["${option}"].`,
+        );
   return {
     ...limit,
     ...(given.once !== undefined && { once: onceOf(code, given) }),
     ...(given.partition !== undefined && { partition: partitionOf(code, given) }),
   };
+}
+
+function recoveryOf({ recover }: Given): Pick<OutputOptions, "recover"> {
+  if (recover === undefined) return {};
+  const answers = [recover].flat();
+  const unknown = answers.findIndex(
+    (each) => !/^(?:all|ignore|missing|repeat|list=\d+|(?:name|finish|undo)=[\w.-]+)$/.test(each),
+  );
+  if (unknown < 0) return { recover: answers };
+  throw usage(`To recover, give the answer that a refusal has shown, not ${shownOption(answers[unknown])}.`);
 }
 
 function limitOf({ maxDeleted, mode, partition }: Given): Pick<OutputOptions, "maxDeleted"> {
@@ -79,10 +102,15 @@ function onceOf(code: Compiled, { once: key, mode, incremental }: Given): NonNul
     );
   const hasCustom = Object.values(code.sinks).some((sink) => extensionOf(sink) === undefined);
   const knownBy = hasFiles || (hasCustom && mode !== undefined) ? "folder" : hasCustom ? "nobody" : "sinks";
-  const folders = (code.pipeline ? fileOutputsOf(code) : []).flatMap(({ name, writer }) =>
+  const folders = foldersOf(code);
+  return { name: code.name, key, knownBy, ...(folders.length > 0 && { folders }) };
+}
+
+/** Returns the subfolders of plain files. */
+function foldersOf(code: Compiled): readonly string[] {
+  return (code.pipeline ? fileOutputsOf(code) : []).flatMap(({ name, writer }) =>
     writer?.table || name === "part" ? [] : name,
   );
-  return { name: code.name, key, knownBy, ...(folders.length > 0 && { folders }) };
 }
 
 function partitionOf(

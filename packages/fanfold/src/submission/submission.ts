@@ -85,6 +85,8 @@ export interface SubmitOptions extends BundleOptions, JobOptions, SecretOptions 
   readonly partition?: Readonly<Record<string, string | number>>;
   /** With the mode `"replace-partitions"`: the largest share of its rows that a partition may lose, from 0 to 1. Default: 0.5. */
   readonly maxDeleted?: number;
+  /** Answers a refusal that names this option, for example after a table was replaced by its copy. */
+  readonly recover?: string | readonly string[];
   /** Separate folders for named outputs, by output name. They are committed atomically with `out`. */
   readonly folders?: Readonly<Record<string, string>>;
   /** The job's parameters, as plain values. If the job has a `params` schema, they must match it. */
@@ -107,6 +109,7 @@ export const submitOptions: OptionNames<SubmitOptions> = {
   once: [],
   partition: [],
   maxDeleted: [],
+  recover: [],
   folders: [],
   params: ["parameters", "set"],
 };

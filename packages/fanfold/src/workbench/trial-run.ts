@@ -10,7 +10,7 @@ import { type RunOptions, runChanged } from "../client/run-job.js";
 export interface TrialOptions
   extends Omit<
     RunOptions,
-    "out" | "folders" | "mode" | "reload" | "once" | "partition" | "maxDeleted" | "collectRecords"
+    "out" | "folders" | "mode" | "reload" | "once" | "partition" | "maxDeleted" | "recover" | "collectRecords"
   > {
   /** An empty folder, which the caller removes. */
   readonly tempDir: string;

@@ -56,10 +56,11 @@ export class IcebergOutput implements CatalogOutput {
   state(read: readonly string[]): ReturnType<CatalogOutput["state"]> {
     return asOutput(async () => {
       const table = await this.#load();
-      const mark = this.#target.markIn(table);
-      if (table === undefined) return { mark };
+      const state = this.#target.stateIn(table);
+      const mark = state && { mark: state };
+      if (table === undefined) return { ...mark };
       const snapshot = table.current && { snapshot: idOf(table.current) };
-      return { mark, table: { ...this.#basisOf(folderIn(table, "data"), read), ...snapshot } };
+      return { ...mark, table: { ...this.#basisOf(folderIn(table, "data"), read), ...snapshot } };
     });
   }
 
@@ -133,6 +134,7 @@ export class IcebergOutput implements CatalogOutput {
       "fanfold.job-name": request.jobName,
       "engine-name": "fanfold",
       "engine-version": request.fanfoldVersion,
+      ...this.#target.notesOf(table),
     };
     const next = await snapshot.after(table, parents, {
       replacement: replacementOf(table, request, added),
@@ -164,7 +166,7 @@ export class IcebergOutput implements CatalogOutput {
           type: "branch",
           "snapshot-id": snapshot.id,
         },
-        ...this.#target.updatesOf(table, request.jobId),
+        ...this.#target.updatesOf(table, request.jobId, snapshot.id),
       ],
     };
   }

@@ -5,8 +5,12 @@
 import {
   type ColumnSpec,
   FanfoldError,
-  loadConflictText,
-  loadOutcome,
+  type MarkStep,
+  markAfter,
+  markConflict,
+  markOutcome,
+  markStepOf,
+  type OutputMark,
   type OutputTable,
   withFlags,
 } from "@fanfold/job";
@@ -18,6 +22,7 @@ import { Misfit } from "./column-fit.js";
 import { invalid, type NewTable, newTableOf, partitionFieldsOf } from "./new-table.js";
 import { checkOneSpec, statedPartition } from "./replaced-files.js";
 import { layoutOf, type TableLayout } from "./table-layout.js";
+import { forgetsNote, markIn, markNote, markText } from "./table-marks.js";
 
 const jobsProperty = "fanfold.jobs";
 const oncePrefix = "fanfold.once.";
@@ -31,6 +36,7 @@ export class TableTarget {
   readonly destination: Destination;
   readonly #fields: readonly ColumnSpec[];
   readonly #partitionBy: readonly string[] | undefined;
+  readonly #step: MarkStep | undefined;
 
   /** @throws `JOB_INVALID` */
   constructor({ name = "part", writer }: OutputTable, destination: Destination) {
@@ -44,6 +50,7 @@ export class TableTarget {
     this.output = name;
     this.destination = destination;
     this.#partitionBy = partitionBy;
+    this.#step = markStepOf(destination, name);
   }
 
   /** @throws `JOB_INVALID` */
@@ -61,30 +68,56 @@ export class TableTarget {
     return this.destination.mode === "replace-partitions" && !this.destination.force;
   }
 
-  /** Returns the id of the list of files that the job has loaded into the table, or 1 if it has the job's key; else 0. */
-  markIn(table: Table | undefined): number {
-    return Number(table?.metadata.properties[this.#markProperty] ?? 0);
+  /** Returns the job's mark and those of other jobs, if it has a load or a key. */
+  stateIn(table: Table | undefined): OutputMark | undefined {
+    if ((this.destination.once ?? this.destination.loading) === undefined) return undefined;
+    if (table === undefined) return { place: this.name, mark: 0 };
+    const [mark, [prefix, suffix], { metadata, current }] = [this.#markIn(table), this.#affixes, table];
+    const others = (mark ? [] : Object.keys(metadata.properties)).flatMap((property) => {
+      const name = property.slice(prefix.length, property.length - suffix.length);
+      const isOther =
+        property === prefix + name + suffix && !name.includes(" ") && property !== this.#markProperty;
+      const other = isOther && this.#markIn(table, property);
+      return other ? [[name, other] as const] : [];
+    });
+    const hasRows = current !== undefined && current.summary?.["total-records"] !== "0";
+    const unmarked = !mark && hasRows && { unmarked: metadata["table-uuid"] ?? "" };
+    return {
+      place: this.name,
+      mark: mark ?? 0,
+      others,
+      ...unmarked,
+      ...(mark === undefined && { isUnknown: true }),
+    };
   }
 
   /** Whether the table has the job's rows, or those that another run has made of the same new files or key, which it reports. */
   isDone(table: Table, { jobId, onAlreadyLoaded }: PublishRequest): boolean {
     if (hasCommit(table, jobId)) return true;
-    const [{ basis, once }, mark] = [this.destination, this.markIn(table)];
-    const isLoaded = basis?.load
-      ? loadOutcome(basis.load, mark) === "skip"
-      : once !== undefined && mark === 1;
+    const isLoaded = this.#outcomeIn(table) === "skip";
     if (isLoaded) onAlreadyLoaded?.(this.output);
     return isLoaded;
   }
 
+  /** Returns the entries of the snapshot's summary by which a mark is found after a rollback. */
+  notesOf(table: Table): Record<string, string> {
+    const mark = markAfter(this.#step);
+    return {
+      ...(mark !== undefined && {
+        [this.#markProperty]: markNote(this.#markIn(table) || (this.#step!.adopted ?? 0), mark),
+      }),
+      ...(this.destination.force && { [forgetsNote]: "true" }),
+    };
+  }
+
   /** Returns the updates of the properties that belong to the job's snapshot. */
-  updatesOf({ metadata: { properties } }: Table, jobId: string): object[] {
-    const { basis, once, force } = this.destination;
+  updatesOf({ metadata }: Table, jobId: string, snapshotId: bigint): object[] {
+    const [{ properties }, { force }, mark] = [metadata, this.destination, markAfter(this.#step)];
     const jobs = [...(properties[jobsProperty]?.split(",") ?? []), jobId].slice(-jobsKept);
-    const mark = once ? 1 : basis?.load?.to;
+    const sequence = metadata["format-version"] === 1 ? 0 : (metadata["last-sequence-number"] ?? 0) + 1;
     const updates = {
       [jobsProperty]: jobs.join(),
-      ...(mark !== undefined && { [this.#markProperty]: String(mark) }),
+      ...(mark !== undefined && { [this.#markProperty]: markText(mark, { id: snapshotId, sequence }) }),
     };
     const removals = Object.keys(properties).filter(
       (name) => force && name.startsWith(oncePrefix) && !(name in updates),
@@ -129,10 +162,7 @@ export class TableTarget {
     const { written } = this;
     if (table.metadata["table-uuid"] !== written.uuid)
       throw this.conflict("was dropped and made anew since the job began");
-    if (basis?.load !== undefined && loadOutcome(basis.load, this.markIn(table)) !== "commit")
-      throw new FanfoldError("OUTPUT_CONFLICT", loadConflictText(this.name), {
-        details: { path: this.name },
-      });
+    if (this.#outcomeIn(table) === "conflict") throw markConflict(this.#step!, this.name);
     const read = basis?.tables.find(({ root, isRead }) => isRead && root === written.dataFolder);
     const later = read
       ? snapshotsAfter(
@@ -163,9 +193,23 @@ export class TableTarget {
     );
   }
 
+  /** The texts before and after a job's name in the name of its mark's property. */
+  get #affixes(): readonly [string, string] {
+    const { once } = this.destination;
+    return once ? [oncePrefix, ` ${once.key}`] : ["fanfold.load.", ""];
+  }
+
   get #markProperty(): string {
     const { once, loading } = this.destination;
-    return once ? `${oncePrefix}${once.name} ${once.key}` : `fanfold.load.${loading?.name}`;
+    return this.#affixes.join((once ?? loading)?.name);
+  }
+
+  #markIn({ metadata }: Table, property: string = this.#markProperty): number | undefined {
+    return markIn(metadata, property, this.destination.once !== undefined);
+  }
+
+  #outcomeIn(table: Table): ReturnType<typeof markOutcome> | undefined {
+    return this.#step && markOutcome(this.#step, this.#markIn(table) ?? 0);
   }
 
   #checkPartitioning(table: Table): void {

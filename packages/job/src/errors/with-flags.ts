@@ -27,3 +27,8 @@ export function withFlags(texts: TemplateStringsArray, ...values: readonly unkno
     text.replace(flags, (whole, flag: string) => inScripts[flag] ?? whole);
   return String.raw({ raw: isInScript() ? texts.map(worded) : texts }, ...values);
 }
+
+/** Returns the option that gives this answer to a refusal. */
+export function recoverWith(answer: string): string {
+  return isInScript() ? `recover: "${answer}"` : `--recover ${answer}`;
+}

@@ -281,7 +281,11 @@ interface InFolders {
   /** Set if the files belong to a table with a transaction log, such as a Delta table. The log lists the current files. */
   readonly table?: TableKind;
   /** Set by `newFiles` for a reader. */
-  readonly newFiles?: { readonly minAgeMs: number; readonly maxFiles?: number };
+  readonly newFiles?: {
+    readonly minAgeMs: number;
+    readonly maxFiles?: number;
+    readonly ifChanged?: "load" | "ignore";
+  };
   /** Set by `newRows` for the reader of a table. */
   readonly newRows?: { readonly skipsChanges?: true };
   /** Set by `inArchives`. */

@@ -8,11 +8,14 @@ export interface NewFilesOptions {
   readonly minAge?: string | undefined;
   /** The maximum number of files that one run loads, in the order of their paths. Default: no limit. */
   readonly maxFiles?: number | undefined;
+  /** For a loaded file whose content has changed: `"load"` reads it whole as a new file, and `"ignore"` leaves it out. Default: the run fails. */
+  readonly ifChanged?: "load" | "ignore" | undefined;
 }
 
 const optionNames: OptionNames<NewFilesOptions> = {
   minAge: ["age", "olderThan"],
   maxFiles: ["limit", "maxFilesPerTrigger"],
+  ifChanged: ["allowOverwrites"],
 };
 
 /**
@@ -28,11 +31,14 @@ export function newFiles<T>(format: Reader<T>, options: NewFilesOptions = {}): R
   if (typeof reader !== "object" || (reader.kind as string) === "source" || reader.table !== undefined)
     throw formatInvalid("newFiles: it takes a reader of plain files, such as jsonLines() or parquet()");
   const warnings = warned("newFiles", options, optionNames, others);
-  const { minAge = "0s", maxFiles } = options;
+  const { minAge = "0s", maxFiles, ifChanged } = options;
   const minAgeMs = msOfDuration(String(minAge));
   if (Number.isNaN(minAgeMs))
     throw formatInvalid('newFiles: minAge must be a time with a unit, such as "30s" or "1m"');
   if (maxFiles !== undefined && !(Number.isSafeInteger(maxFiles) && maxFiles >= 1))
     throw formatInvalid("newFiles: maxFiles must be a whole number of at least 1");
-  return { reader: { ...reader, newFiles: { minAgeMs, ...(maxFiles && { maxFiles }) } }, ...warnings };
+  if (ifChanged !== undefined && ifChanged !== "load" && ifChanged !== "ignore")
+    throw formatInvalid('newFiles: ifChanged must be "load" or "ignore"');
+  const rules = { minAgeMs, ...(maxFiles && { maxFiles }), ...(ifChanged && { ifChanged }) };
+  return { reader: { ...reader, newFiles: rules }, ...warnings };
 }

@@ -61,6 +61,8 @@ export interface SaveOptions extends ChainOptions {
   readonly partition?: Readonly<Record<string, string | number>>;
   /** With the mode `"replace-partitions"`: the largest share of its rows that a partition may lose, from 0 to 1. Default: 0.5. */
   readonly maxDeleted?: number;
+  /** Answers a refusal that names this option, for example after a table was replaced by its copy. */
+  readonly recover?: string | readonly string[];
   /** The name under which an output records the keys of `once`, which needs it, or the files of `newFiles()`. Default: `load`. */
   readonly name?: string;
 }

@@ -1,13 +1,13 @@
 /**
  * The table that records, for each job with `newFiles()` and each table that it writes, the id of the list of files that it has
- * loaded (the *mark*, see `Load` in `job`). A mark changes in the same transaction as the rows.
+ * loaded (the *mark*, see `marks.ts` in `job`). Each key has a mark too. A mark changes in the same transaction as the rows.
  */
 import {
-  FanfoldError,
-  type Load,
   type LoadingTransaction,
-  loadConflictText,
-  loadOutcome,
+  type MarkStep,
+  markConflict,
+  markOutcome,
+  type OutputMark,
 } from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedName } from "../server/quoting.js";
@@ -21,14 +21,17 @@ const isOwn = "job = $1 AND (target = $2 OR relation = to_regclass($2))";
 /** Job names have no blanks. */
 const keyInfix = " once ";
 
-/** Returns the step of a transaction, with the name of its mark. A key is a mark of its own, which goes from 0 to 1. */
+/** The part of `job` after the job's name. */
+const suffixOfJob = "regexp_replace(job, '^[^ ]*', '')";
+
+/** Returns the step of a transaction, with the name of its mark. A custom sink may pass on a transaction that has only its key. */
 export function loadOf({
   load,
   once,
   jobName,
-}: LoadingTransaction): (Load & { jobName: string }) | undefined {
+}: LoadingTransaction): (MarkStep & { jobName: string }) | undefined {
   if (once === undefined) return load && { ...load, jobName };
-  return { from: 0, to: 1, ahead: [], files: 0, waiting: 0, jobName: jobName + keyInfix + once };
+  return { from: 0, to: 1, ahead: [], key: once, ...load, jobName: jobName + keyInfix + once };
 }
 
 export class LoadMarks {
@@ -47,9 +50,10 @@ export class LoadMarks {
    * Returns the mark before the first task, and the table's full name. A table that was dropped, and is missing or empty now,
    * loses its mark, so that it is loaded again. One that was replaced by a copy with rows keeps it.
    */
-  async open(table: string): Promise<{ readonly target: string; readonly mark: number }> {
+  async open(table: string): Promise<OutputMark> {
     const client = this.#client;
     await openRecordTable(client, this.#table, columns);
+    await this.#addIndex();
     const [name, schema] = table.split(".").reverse();
     await client.query("BEGIN");
     const { rows } = await client.query<{ target: string; exists: boolean }>(
@@ -59,16 +63,50 @@ export class LoadMarks {
     );
     const { target, exists } = rows[0]!;
     const found = await this.#locked(target);
-    const isEmpty = async (): Promise<boolean> =>
-      !(exists && (await client.query(`SELECT FROM ${target} LIMIT 1`)).rowCount);
-    const isLost = found?.isSame === false && (await isEmpty());
+    const isEmpty = found?.isSame !== true && !(exists && (await this.#hasRows(target)));
+    const isLost = found?.isSame === false && isEmpty;
     // Once this run has filled the new table, the other keys of the dropped one would look like those of a copy.
-    const stale = `FROM ${this.#table} WHERE target = $1 AND job LIKE '%${keyInfix}%' AND (relation = to_regclass($1)) IS NOT TRUE`;
-    if ((await client.query(`SELECT ${stale} LIMIT 1`, [target])).rowCount && (await isEmpty()))
-      await client.query(`DELETE ${stale}`, [target]);
+    if (isEmpty)
+      await client.query(
+        `DELETE FROM ${this.#table} WHERE target = $1 AND job LIKE '%${keyInfix}%' AND (relation = to_regclass($1)) IS NOT TRUE`,
+        [target],
+      );
     if (isLost) await this.#remove(target);
+    const mark = isLost ? 0 : Number(found?.mark ?? 0);
+    const others = mark === 0 ? await this.#othersOn(target) : [];
     await client.query("COMMIT");
-    return { target, mark: isLost ? 0 : Number(found?.mark ?? 0) };
+    return { place: target, mark, others, ...(mark === 0 && !isEmpty && { unmarked: "" }) };
+  }
+
+  /** A table that the role may not read counts as having rows. */
+  async #hasRows(target: string): Promise<boolean> {
+    const client = this.#client;
+    const mayRead = await client.query("SELECT WHERE has_any_column_privilege($1::text, 'SELECT')", [target]);
+    return mayRead.rowCount === 0 || (await client.query(`SELECT FROM ${target} LIMIT 1`)).rowCount === 1;
+  }
+
+  async #othersOn(target: string): Promise<NonNullable<OutputMark["others"]>> {
+    const { rows } = await this.#client.query<{ name: string; mark: string }>(
+      `SELECT split_part(job, ' ', 1) AS name, mark::text FROM ${this.#table}
+       WHERE ${suffixOfJob} = $1 AND (target = $2 OR relation = to_regclass($2))`,
+      [this.#job.replace(/^[^ ]*/, ""), target],
+    );
+    return rows.map(({ name, mark }) => [name, Number(mark)]);
+  }
+
+  /** Only the table's owner can add the index. It saves a scan of all keys. */
+  async #addIndex(): Promise<void> {
+    const index = `${this.#table}_by_key`;
+    const isMissing = await this.#client.query(
+      "SELECT FROM pg_class WHERE oid = $1::regclass AND pg_has_role(relowner, 'USAGE') AND to_regclass($2) IS NULL",
+      [this.#table, index],
+    );
+    if (isMissing.rowCount === 0) return;
+    await this.#client
+      .query(
+        `SET LOCAL lock_timeout = '1s'; CREATE INDEX fanfold_loads_by_key ON ${this.#table} ((${suffixOfJob}))`,
+      )
+      .catch(() => undefined);
   }
 
   /**
@@ -76,9 +114,9 @@ export class LoadMarks {
    *
    * @throws `OUTPUT_CONFLICT`
    */
-  async isDue(target: string, load: Load): Promise<boolean> {
-    const outcome = loadOutcome(load, Number((await this.#locked(target))?.mark ?? 0));
-    if (outcome === "conflict") throw new FanfoldError("OUTPUT_CONFLICT", loadConflictText(target));
+  async isDue(target: string, load: MarkStep): Promise<boolean> {
+    const outcome = markOutcome(load, Number((await this.#locked(target))?.mark ?? 0));
+    if (outcome === "conflict") throw markConflict(load, target);
     return outcome === "commit";
   }
 

@@ -12,7 +12,6 @@
  */
 
 import {
-  keyTakenWarning,
   type LoadingTransaction,
   type MergeCounts,
   mergeModeOf,
@@ -26,6 +25,7 @@ import {
   sinkWarner,
   syncOfNewFilesProblem,
   type TransactionalSink,
+  takenWarnings,
   type Warning,
   warned,
   warnJob,
@@ -178,8 +178,8 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
         ? (await this.#session(client))!.staging.marksOf((loadOf(transaction) ?? transaction).jobName)
         : undefined;
       const found = await marks?.open(name);
-      const place = `${found?.target}${urlFrom === undefined ? "" : ` at ${urlFrom}`}`;
-      const state = found === undefined ? {} : { loaded: { place, mark: found.mark } };
+      const place = `${found?.place}${urlFrom === undefined ? "" : ` at ${urlFrom}`}`;
+      const state = found === undefined ? {} : { loaded: { ...found, place } };
       await markOwnInput(client, ledger, { transaction, options: this.#options });
       if (this.#options.keepEdits) await this.#readMark(ledger, transaction);
       // A table that another job is creating or has locked is checked when the rows are written.
@@ -261,8 +261,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
   }
 
   #noteSkipped(transaction: LoadingTransaction): void {
-    if (transaction.once !== undefined)
-      warnAll(transaction, [keyTakenWarning(this.#options.table, transaction.once)]);
+    warnAll(transaction, takenWarnings(this.#options.table, loadOf(transaction)));
     transaction.onAlreadyLoaded?.();
   }
 

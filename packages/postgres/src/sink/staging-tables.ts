@@ -4,7 +4,7 @@
  * so that a later job can complete the commit of a job that was killed.
  */
 
-import { type Load, warnJob } from "@fanfold/job";
+import { type MarkStep, warnJob } from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedIdentifier, quotedText } from "../server/quoting.js";
 import { codeOf } from "../server/server-errors.js";
@@ -63,7 +63,7 @@ export interface StagedOutput {
   readonly isFlowing?: true;
   readonly stagedMs: number;
   /** Set if the rows are those of new files. */
-  readonly load?: Load & { readonly jobName: string };
+  readonly load?: MarkStep & { readonly jobName: string };
 }
 
 /**
@@ -258,7 +258,7 @@ export class StagingTables {
     if (marks === undefined || (await marks.isDue(target, load!))) {
       if (before === undefined) progress = await runStatements(this.#client, statements, safeguards);
       if (merge !== undefined) progress = await continueMerge(this.#client, merge, before);
-      await marks?.set(target, load!.to);
+      if (!load?.isEmpty) await marks?.set(target, load!.to);
     } else onAlreadyLoaded?.();
     if (progress?.isDone !== false) await this.drop(entry);
     return progress;

@@ -433,6 +433,7 @@ export const coordinatorToWorker: s.SchemaOf<CoordinatorToWorker> = s.variant<Co
       combinedInputs: s.list(s.whole),
       slots: s.whole,
     }),
+    run: listingPart<"run">({ name: s.name, params: jobCode.params, isScheduled: s.flag }),
     code: listingPart<"code">({ ...jobCode, skipsSinks: s.optional(s.flag) }),
     binding: listingPart<"binding">({ ...jobCode, withConditions: s.flag }),
   }),

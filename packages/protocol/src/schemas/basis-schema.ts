@@ -45,6 +45,16 @@ export const basis: v.GenericSchema<unknown, Basis> = v.strictObject({
   ),
   load: v.exactOptional(load),
   isRepeat: v.exactOptional(v.literal(true)),
-  origin: v.exactOptional(v.strictObject({ asked: v.string(), found: v.exactOptional(v.string()) })),
+  digest: v.exactOptional(whole),
+  isEmpty: v.exactOptional(v.literal(true)),
+  adopted: v.exactOptional(v.array(v.strictObject({ output: v.string(), mark: whole }))),
+  changed: v.exactOptional(v.string()),
+  origin: v.exactOptional(
+    v.strictObject({
+      asked: v.string(),
+      names: v.exactOptional(v.array(v.array(v.string()))),
+      found: v.exactOptional(v.string()),
+    }),
+  ),
   sinks: v.array(v.strictObject({ output: v.string(), description: v.string() })),
 });

@@ -297,11 +297,13 @@ export const outputOptions: {
       name,
       reload: list(path, inputsMax),
       checks: optional(list(text)),
+      folders: optional(list(text)),
     }),
   ),
   once: optional(once),
   partition: optional(partition),
   maxDeleted: optional(amount),
+  recover: optional(list(text)),
   basis: optional(basis),
   skipped: optional(
     record<NonNullable<OutputOptions["skipped"]>>({

@@ -1,6 +1,7 @@
 /** Builds the messages that tell workers to run a task or to publish an output, from the job table alone. */
 import {
   exchangeStart,
+  forCommit,
   isPipelinePlan,
   outputOptionsOf,
   partCount,
@@ -144,7 +145,9 @@ export function publicationOf(
     out: participant.kind === "folder" ? participant.out : null,
     main: spec.out,
     others: index === mainParticipant ? others : [],
-    ...outputOptionsOf(spec.options),
+    ...forCommit(outputOptionsOf(spec.options), () =>
+      job.stages.flatMap((stage) => winnersOf(job, stage)).flatMap(({ outputs }) => outputs),
+    ),
     ...(participant.kind === "sink" && skippedBefore(participant.name, job.skips, spec)),
     ...(cacheDir !== undefined && !spec.options.force && !spec.options.mode ? { replacesOwn: true } : {}),
     ...(cacheDir !== undefined && index === mainParticipant ? { cacheDir } : {}),

@@ -5,7 +5,7 @@ import { listersMax } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { SchedulerInput } from "../messages/scheduler-input.js";
 import type { JobRecord } from "../table/job-record.js";
-import { type JobSource, taskCacheOf } from "../table/job-spec.js";
+import { digestsRelease, type JobSource, taskCacheOf } from "../table/job-spec.js";
 import type { JobTable } from "../table/job-table.js";
 import { type PartitionCount, partitionCountOf } from "../table/partition-count.js";
 import { Publications } from "./publications.js";
@@ -254,6 +254,7 @@ export class BackgroundWork {
     const needsCode = checksSinks || places.sources.some((source) => source.reader.kind === "source");
     const skipsSinks = (!checksSinks && job.spec.sinks === undefined) || options.sampleBytes !== undefined;
     const [dir, { combinedInputs = [] }] = [taskCacheOf(options), options];
+    const isIdentified = (options.once ?? options.mode) !== undefined && worker.release >= digestsRelease;
     this.#outbox.add({
       type: "listInputs",
       workerId: worker.workerId,
@@ -264,6 +265,7 @@ export class BackgroundWork {
         ? {}
         : { cache: { dir, jobName, combinedInputs, slots: this.#pool.plannedSlots } }),
       mark,
+      ...(isIdentified && { run: { name: jobName, params, isScheduled: job.spec.schedule !== undefined } }),
       ...(bindsInputs && { binding: { bundle, jobName, params, withConditions } }),
       ...(needsCode ? { code: { bundle, jobName, params, ...(skipsSinks && { skipsSinks }) } } : {}),
     });

@@ -197,6 +197,8 @@ export interface ListInputs extends OutputOptions {
     readonly combinedInputs: readonly number[];
     readonly slots: number;
   };
+  /** Set for a run with a key or a mode, so that the worker can tell it from other runs. Its parameters are encoded. */
+  readonly run?: { readonly name: string; readonly params: unknown; readonly isScheduled: boolean };
   /** Set if the worker must load the job's code, to list the splits of a source or to check a sink. */
   readonly code?: {
     readonly bundle: string;

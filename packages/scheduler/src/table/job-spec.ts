@@ -164,6 +164,9 @@ export function isFinalState(state: JobState): boolean {
 /** A release is identified by its protocol version. This is that of 0.7.0, whose jobs do not name one. */
 export const unnamedRelease = 11;
 
+/** The first release whose workers know the digests of runs. */
+export const digestsRelease = 15;
+
 /** Returns the spec of a run whose inputs are known. A retry of it reads the same ones. */
 export function withBoundSources(
   { bindsInputs: _, ...spec }: JobSpec,

@@ -11,7 +11,7 @@ import type {
 } from "./command.js";
 import { findOutputs } from "./found-outputs.js";
 import type { JobRecord } from "./job-record.js";
-import { type JobState, withBoundSources } from "./job-spec.js";
+import { digestsRelease, type JobState, withBoundSources } from "./job-spec.js";
 import { mainParticipant, type ParticipantState, participantsOf } from "./participants.js";
 import { listChecksum } from "./plain-checksum.js";
 import { createStages, openStages } from "./plan-rules.js";
@@ -83,7 +83,9 @@ export function applyToJob(job: JobRecord, command: JobCommand, events: TableEve
       if (command.type === "jobPublished") job.manifest = command.manifest ?? manifestOf(job);
       if (command.type === "jobPaused" || command.type === "jobCancelRequested") job.stoppedBy = command.by;
       if (command.type === "jobResumed") job.stoppedBy = undefined;
-      job.changeState(state, command.atMs, events);
+      const changed = state === "succeeded" && job.spec.options.basis?.changed;
+      if (changed) job.fail({ code: "INPUT_CHANGED", message: changed }, command.atMs, events);
+      else job.changeState(state, command.atMs, events);
     }
   }
 }
@@ -181,6 +183,8 @@ function plan(job: JobRecord, command: JobPlanned, events: TableEvent[]): void {
   // A retried job still has the basis of its first run.
   const [{ basis: _, ...options }, { basis }] = [job.spec.options, command];
   job.spec = { ...job.spec, options: { ...options, ...(basis && { basis }) } };
+  // Older workers cannot read the basis.
+  if (basis && job.workerRelease >= digestsRelease) job.spec = { ...job.spec, release: job.workerRelease };
   if (command.sources !== undefined) job.spec = withBoundSources(job.spec, command.sources);
   if (isIdle(basis)) {
     for (const warning of idleLoadWarnings(job.spec.options)) job.warnings.add(warning);

@@ -36,7 +36,7 @@ export const tableFormat = 13;
  * partitions, the exact sizes of up to 256 partitions, and the queues, outcomes and policies of schedules. Format 12 adds
  * coalesced partitions, samples of more splits, the exact sizes of large partitions, the command `diskRanShort`,
  * and votes whose files take several commands. Format 13 adds due times that are dropped, or missed by a `cancel` or a `skip`,
- * `comparesErrors`, the inputs of a failed listing, and the option `maxDeleted`.
+ * `comparesErrors`, the inputs of a failed listing, the options `maxDeleted` and `recover`, and the digests of runs.
  */
 export const tableFormatsRead: readonly number[] = [3, 4, 5, 6, 7, 8, 9, 10, 11, 12, tableFormat];
 

@@ -5,6 +5,7 @@ import {
   type Load,
   type ReaderSpec,
   readerFacts,
+  recoverWith,
   type Split,
   type Warn,
   withFlags,
@@ -12,13 +13,31 @@ import {
 import { paced } from "@fanfold/stores";
 import picomatch from "picomatch";
 import type { FileSelection, FoundFile } from "./file-finder.js";
+import { digestOf, type FileRecord, firstOf, recordsOf, renameKey, versionOf } from "./file-records.js";
 import type { LoadStep } from "./load-step.js";
 import type { LoadedFile } from "./loaded-files.js";
 
 interface LoadOptions {
+  readonly out: string;
+  readonly recover: readonly string[];
   /** Absolute globs of the files to read even if they are loaded. */
   readonly reload: readonly string[];
   readonly warn: Warn;
+}
+
+interface Input {
+  readonly inputs: readonly string[];
+  readonly reader: ReaderSpec;
+}
+
+/** The files of one input, by what a run does with them. */
+interface Sorted extends Record<"fresh" | "again" | "lacking", FoundFile[]> {
+  /** The loaded files that have another path or time. They are recorded again, so that later runs need not read them to know them. */
+  readonly restated: (readonly [FoundFile, FileRecord])[];
+  /** The files that may or may not have new rows. */
+  readonly unclear: (readonly [FoundFile, FileRecord])[];
+  /** While outputs catch up: the recorded paths that have been found, each with its latest line. */
+  readonly recovered: Map<string, LoadedFile>;
 }
 
 const namedMax = 5;
@@ -29,8 +48,7 @@ export class FileLoad {
   readonly #chosen = new Map<string, FoundFile>();
   /** The chosen files as they were when they were opened, which is what the tasks read. */
   readonly #read = new Map<string, InputRange>();
-  /** While outputs catch up: the recorded paths that have been found. */
-  readonly #recovered = new Set<string>();
+  readonly #sorted = new Map<Input, Sorted>();
   readonly #unmatched: Set<string>;
   readonly #globs: readonly (readonly [glob: string, matches: (path: string) => boolean])[];
   #waiting = 0;
@@ -48,7 +66,8 @@ export class FileLoad {
   }
 
   /** Returns the function that chooses among the files of one input. */
-  selection(reader: ReaderSpec): FileSelection {
+  selection(input: Input): FileSelection {
+    const { reader } = input;
     const { minAgeMs, maxFiles = Number.POSITIVE_INFINITY } = reader.newFiles!;
     this.hasInputs = true;
     let undo: (() => void) | undefined;
@@ -58,8 +77,9 @@ export class FileLoad {
         undo?.();
         // An empty file is not recorded, because its writer may have only just created it.
         const files = found.filter(({ bytes }) => bytes > 0 || readerFacts[reader.kind].unit === "file");
-        const recovered: string[] = [];
-        const { fresh, again, lacking } = await this.#compare(files, recovered);
+        const sorted = await this.#sort(files, input);
+        this.#sorted.set(input, sorted);
+        const { fresh, again, lacking } = sorted;
         const latestMs = minAgeMs === 0 ? Number.POSITIVE_INFINITY : Date.now() - minAgeMs;
         const ready = fresh.filter(({ modifiedMs }) => modifiedMs <= latestMs).slice(0, maxFiles);
         const chosen = this.#step.isCatchingUp ? lacking : [...again, ...ready];
@@ -68,7 +88,6 @@ export class FileLoad {
         undo = () => {
           this.#waiting -= waiting;
           for (const { path } of chosen) this.#chosen.delete(path);
-          for (const path of recovered) this.#recovered.delete(path);
         };
         for (const file of chosen) {
           const { path } = file;
@@ -103,11 +122,64 @@ export class FileLoad {
     return { files: this.#read.size, waiting: this.#waiting };
   }
 
-  *entries(load: number): Generator<LoadedFile> {
-    for (const { path, fileBytes: bytes, ...state } of this.#read.values()) {
-      const [version, identity] = [versionOf({ bytes, ...state }), this.#chosen.get(path)?.identity];
-      yield identity === undefined ? [load, path, version] : [load, path, version, identity];
+  /** Whether the user has said to leave out files, which must then be recorded. */
+  get hasIgnored(): boolean {
+    return this.#all("restated").some(([, { state }]) => state !== "same");
+  }
+
+  /** The message with which the run fails, if it cannot tell whether some files are new. */
+  get changed(): string | undefined {
+    const pathsOf = (wanted: FileRecord["state"]): string[] =>
+      this.#all("unclear").flatMap(([{ path }, { state, line }]) =>
+        state !== wanted ? [] : state === "copy" ? `${path} (${line[1]})` : path,
+      );
+    const [changed, copies] = [pathsOf("changed"), pathsOf("copy")];
+    if (changed.length + copies.length === 0) return undefined;
+    return [
+      changed.length > 0 && `These files have changed since they were loaded: ${listOf(changed)}.`,
+      copies.length > 0 &&
+        `These files resemble those that were loaded from another folder: ${listOf(copies)}.`,
+      withFlags`To load one as a whole, name it with --reload; its earlier rows stay. To leave them out, run once with ${recoverWith("ignore")}.`,
+      changed.length > 0 &&
+        'If each version of a file has only new rows, give newFiles() the option ifChanged: "load".',
+    ]
+      .filter(Boolean)
+      .join(" ");
+  }
+
+  /** Returns a file of this run that the list with this id has too. */
+  async sharedWith(mark: number): Promise<string | undefined> {
+    for (const [{ inputs }, { fresh }] of this.#sorted) {
+      const records = await recordsOf(fresh, () => this.#step.lists.filesOf(mark), {
+        out: this.#options.out,
+        inputs,
+      });
+      for (const [{ path }, { state }] of records) if (state !== "changed") return path;
     }
+    return undefined;
+  }
+
+  /** Returns the function that gives the lines of this run's list. */
+  async entries(): Promise<(load: number) => Iterable<LoadedFile>> {
+    const lines: (readonly unknown[])[] = [];
+    for await (const { path, fileBytes: bytes, ...state } of paced(this.#read.values())) {
+      const identity = this.#chosen.get(path)?.identity;
+      lines.push([
+        path,
+        versionOf({ bytes, ...state }),
+        ...(identity ? [identity, await digestOf(path)] : []),
+      ]);
+    }
+    for (const [file, { line, state }] of this.#all("restated")) {
+      const { path, identity = "" } = file;
+      const digest = identity && ((state === "same" && line[4]) || (await digestOf(path)));
+      lines.push([path, versionOf(file), identity, digest, firstOf(line)]);
+    }
+    return (load) => lines.map((line) => [load, ...line] as unknown as LoadedFile);
+  }
+
+  #all(kind: "restated" | "unclear"): readonly (readonly [FoundFile, FileRecord])[] {
+    return [...this.#sorted.values()].flatMap((sorted) => sorted[kind]);
   }
 
   #isReloaded(path: string): boolean {
@@ -116,43 +188,54 @@ export class FileLoad {
     return matching.length > 0;
   }
 
-  /** Divides the files into new ones, those to read again, and those that the last outputs lack. `recovered` gets the recorded paths of the last kind. */
-  async #compare(
-    files: readonly FoundFile[],
-    recovered: string[],
-  ): Promise<Record<"fresh" | "again" | "lacking", FoundFile[]>> {
-    const { byPath, records } = await this.#recordsOf(files);
+  async #sort(files: readonly FoundFile[], { inputs, reader }: Input): Promise<Sorted> {
+    const [step, { out, recover, warn }, { ifChanged }] = [this.#step, this.#options, reader.newFiles!];
+    const records = await recordsOf(files, () => step.lists.filesOf(step.ahead[0] ?? step.from), {
+      out,
+      inputs,
+    });
     const repaired = await this.#repaired(records);
-    const result = { fresh: [], again: [], lacking: [] } as Record<
-      "fresh" | "again" | "lacking",
-      FoundFile[]
-    >;
-    const [changed, moved]: [string[], string[]] = [[], []];
+    const result: Sorted = {
+      fresh: [],
+      again: [],
+      lacking: [],
+      restated: [],
+      unclear: [],
+      recovered: new Map(),
+    };
+    const byPath = new Map(files.map((file) => [file.path, file]));
+    const [ignored, moved]: [string[], string[]] = [[], []];
     for await (const file of paced(files)) {
       const [record, isReloaded] = [records.get(file), this.#isReloaded(file.path)];
       if (record === undefined || repaired.has(file)) {
-        result[isReloaded && !this.#step.isCatchingUp ? "again" : "fresh"].push(file);
+        result[isReloaded && !step.isCatchingUp ? "again" : "fresh"].push(file);
         continue;
       }
-      const [load, path, version] = record;
-      const isChanged = version !== versionOf(file);
-      if (load > this.#step.load) {
-        if (isChanged && !isReloaded) throw this.#lost("INPUT_CHANGED", path, "has changed since");
-        // A second link to the file is not read.
-        if (path !== file.path && (records.get(byPath.get(path)!) === record || this.#recovered.has(path)))
-          continue;
-        this.#recovered.add(path);
-        recovered.push(path);
+      const [{ line, state }, [load, path]] = [record, firstOf(record.line)];
+      const other = line[1] === file.path ? undefined : byPath.get(line[1]);
+      const isSecondLink = other?.identity !== undefined && other.identity === file.identity;
+      if (load > step.load) {
+        if (state === "changed" && !isReloaded) {
+          if (recover.includes("missing")) continue;
+          throw this.#lost("INPUT_CHANGED", path, "has changed since");
+        }
+        if (isSecondLink || result.recovered.has(path)) continue;
+        result.recovered.set(path, line);
         result.lacking.push(file);
       } else if (isReloaded) result.again.push(file);
-      else if (isChanged) changed.push(file.path);
-      else if (byPath.get(path)?.identity !== file.identity) moved.push(file.path);
+      else if (state === "changed" && ifChanged === "load") result.fresh.push(file);
+      else if (state === "changed" && ifChanged === "ignore") ignored.push(file.path);
+      else if (state !== "same")
+        result[recover.includes("ignore") ? "restated" : "unclear"].push([file, record]);
+      else if (!isSecondLink && (line[1] !== file.path || line[2] !== versionOf(file))) {
+        result.restated.push([file, record]);
+        if (line[1] !== file.path) moved.push(file.path);
+      }
     }
-    const { warn } = this.#options;
-    if (changed.length > 0)
+    if (ignored.length > 0)
       warn({
         code: "FILE_CHANGED",
-        text: withFlags`These files have changed since they were loaded, and are not read again: ${listOf(changed)}. To read one again, use --reload.`,
+        text: withFlags`These files have changed since they were loaded, and are not read again: ${listOf(ignored)}. To read one again, use --reload.`,
       });
     if (moved.length > 0)
       warn({
@@ -167,26 +250,29 @@ export class FileLoad {
   }
 
   /** Returns the changed files of which every recorded version was skipped, so that no output has any of their rows. */
-  async #repaired(records: ReadonlyMap<FoundFile, LoadedFile>): Promise<ReadonlySet<FoundFile>> {
+  async #repaired(records: ReadonlyMap<FoundFile, FileRecord>): Promise<ReadonlySet<FoundFile>> {
     const { lists, from } = this.#step;
     const skipped = new Map<number, ReadonlySet<string>>();
-    const wasSkipped = async ([load, path]: LoadedFile): Promise<boolean> => {
+    const wasSkipped = async (line: LoadedFile): Promise<boolean> => {
+      const [load, path] = firstOf(line);
       if (!skipped.has(load)) skipped.set(load, await lists.skippedOf(await lists.markAt(from, load)));
       return skipped.get(load)!.has(path);
     };
     const namesOf = ([, path, version, identity]: LoadedFile): string[] =>
-      identity === undefined ? [path] : [path, renameKey(identity, version)];
+      identity ? [path, renameKey(identity, version)] : [path];
     const changed: FoundFile[] = [];
-    for (const [file, record] of records)
-      if (record[2] !== versionOf(file) && record[0] <= this.#step.load && (await wasSkipped(record)))
+    for (const [file, { line }] of records)
+      if (line[2] !== versionOf(file) && line[0] <= this.#step.load && (await wasSkipped(line)))
         changed.push(file);
     // A file that was skipped under `--reload` has rows from an earlier load.
-    const unused = new Set(changed.flatMap((file) => namesOf(records.get(file)!)));
+    const unused = new Set(changed.flatMap((file) => namesOf(records.get(file)!.line)));
     for await (const batch of changed.length === 0 ? [] : lists.filesOf(from))
-      for (const record of batch)
-        for (const name of namesOf(record))
-          if (unused.has(name) && !(await wasSkipped(record))) unused.delete(name);
-    return new Set(changed.filter((file) => namesOf(records.get(file)!).every((name) => unused.has(name))));
+      for (const line of batch)
+        for (const name of namesOf(line))
+          if (unused.has(name) && !(await wasSkipped(line))) unused.delete(name);
+    return new Set(
+      changed.filter((file) => namesOf(records.get(file)!.line).every((name) => unused.has(name))),
+    );
   }
 
   /** Keeps the first path of each file. Later runs recognize its other links by their identity. */
@@ -206,60 +292,31 @@ export class FileLoad {
     return kept;
   }
 
-  /** Finds the latest record of each file: by its path, or else by its identity. */
-  async #recordsOf(
-    files: readonly FoundFile[],
-  ): Promise<{ byPath: ReadonlyMap<string, FoundFile>; records: ReadonlyMap<FoundFile, LoadedFile> }> {
-    const byPath = new Map(files.map((file) => [file.path, file]));
-    const records = new Map<FoundFile, LoadedFile>();
-    const mark = this.#step.ahead[0] ?? this.#step.from;
-    const note = (file: FoundFile, record: LoadedFile): unknown =>
-      record[0] > (records.get(file)?.[0] ?? 0) && records.set(file, record);
-    for await (const batch of this.#step.lists.filesOf(mark))
-      for (const record of batch) if (byPath.has(record[1])) note(byPath.get(record[1])!, record);
-    const unknown = new Map<string, FoundFile[]>();
-    for (const file of files) {
-      if (file.identity === undefined || (records.has(file) && records.get(file)![2] === versionOf(file)))
-        continue;
-      const key = renameKey(file.identity, versionOf(file));
-      unknown.set(key, [...(unknown.get(key) ?? []), file]);
-    }
-    for await (const batch of unknown.size === 0 ? [] : this.#step.lists.filesOf(mark))
-      for (const record of batch)
-        for (const file of unknown.get(renameKey(record[3] ?? "", record[2])) ?? []) note(file, record);
-    return { byPath, records };
-  }
-
   async #checkRecovered(): Promise<void> {
     for (const [path, listed] of this.#chosen) {
       const read = this.#read.get(path);
       if (read === undefined || versionOf({ ...read, bytes: read.fileBytes }) !== versionOf(listed))
         throw this.#lost("INPUT_CHANGED", path, "has changed since");
     }
-    for await (const batch of this.#step.lists.filesOf(this.#step.ahead[0]!))
-      for (const [load, path] of batch)
-        if (load > this.#step.load && !this.#recovered.has(path) && !this.#isReloaded(path))
-          throw this.#lost("INPUT_NOT_FOUND", path, "is no longer in the input");
+    if (this.#options.recover.includes("missing")) return;
+    const recovered = new Map([...this.#sorted.values()].flatMap((sorted) => [...sorted.recovered]));
+    const [{ lists, load: reached }, wanted] = [this.#step, this.#step.ahead[0]!];
+    for await (const batch of lists.filesOf(wanted))
+      for (const [load, path, version, , digest, first] of batch) {
+        if (load <= reached || first !== undefined || this.#isReloaded(path)) continue;
+        const latest = recovered.get(path);
+        if (latest === undefined) throw this.#lost("INPUT_NOT_FOUND", path, "is no longer in the input");
+        const isSame =
+          firstOf(latest)[0] === load || latest[2] === version || (digest && latest[4] === digest);
+        if (!isSame && !(await lists.skippedOf(await lists.markAt(wanted, load))).has(path))
+          throw this.#lost("INPUT_CHANGED", path, "has changed since");
+      }
   }
 
   #lost(code: "INPUT_CHANGED" | "INPUT_NOT_FOUND", path: string, problem: string): FanfoldError {
-    const message = withFlags`${path} is loaded into some outputs, but not yet into ${this.#step.behind}, and it ${problem}. Restore it, or name it with --reload to go on with it as it is now.`;
+    const message = withFlags`${path} is loaded into some outputs, but not yet into ${this.#step.behind}, and it ${problem}. Restore it, or name it with --reload to go on with it as it is now. To go on without all such files, run once with ${recoverWith("missing")}.`;
     return new FanfoldError(code, message, { details: { path } });
   }
-}
-
-/** An object's time is left out, because it changes if the same bytes are uploaded again. */
-function versionOf({
-  bytes,
-  modifiedMs,
-  version,
-}: Pick<FoundFile, "bytes" | "modifiedMs" | "version">): string {
-  return `${bytes} ${version ?? modifiedMs}`;
-}
-
-/** An inode is used again for other files. Without the time of its birth, only an unchanged file is recognised by it. */
-function renameKey(identity: string, version: string): string {
-  return identity.endsWith("-0") ? `${identity} ${version}` : identity;
 }
 
 function listOf(paths: readonly string[]): string {

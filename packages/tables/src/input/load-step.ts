@@ -5,18 +5,12 @@
  * then reads exactly what the last outputs lack, and only these outputs take its rows. That needs nothing of the interrupted run
  * but its list, and is safe even if that run is still alive.
  */
-import { FanfoldError } from "@fanfold/job";
+import { type Basis, FanfoldError, type OutputMark } from "@fanfold/job";
 import { LoadedFiles, type LoadRecord } from "./loaded-files.js";
+import { adoptedMarks, checkNotRenamed, type LoadOutputs } from "./unmarked-outputs.js";
 
-export interface OutputMark {
-  readonly place: string;
-  readonly mark: number;
-}
-
-export interface StepOptions {
+export interface StepOptions extends LoadOutputs {
   readonly out: string;
-  readonly name: string;
-  readonly marks: readonly OutputMark[];
 }
 
 export class LoadStep {
@@ -26,6 +20,7 @@ export class LoadStep {
   readonly load: number;
   /** The other marks, earliest first. If there are any, the run ends at the first. */
   readonly ahead: readonly number[];
+  adopted: NonNullable<Basis["adopted"]> = [];
   readonly #options: StepOptions;
 
   private constructor(
@@ -41,8 +36,14 @@ export class LoadStep {
   }
 
   /** @throws `OUTPUT_UNWRITABLE` if the marks do not tell what the outputs have loaded */
-  static async open(options: StepOptions): Promise<LoadStep> {
-    const lists = await LoadedFiles.at(options.out);
+  static async open(given: StepOptions): Promise<LoadStep> {
+    const lists = await LoadedFiles.at(given.out);
+    const adopted = await adoptedMarks(lists, given);
+    const marks = given.marks.map((each) => ({
+      ...each,
+      ...adopted.find(({ output }) => output === each.output),
+    }));
+    const options = { ...given, marks };
     const steps: (OutputMark & { readonly load: number })[] = [];
     for (const each of options.marks)
       if (!steps.some(({ mark }) => mark === each.mark))
@@ -56,7 +57,7 @@ export class LoadStep {
           `${earlier.place} and ${later.place} were loaded by separate runs of ${options.name}, with different files or rows. Load them with two jobs, or remove one of them so that it is loaded again.`,
         );
     }
-    return new LoadStep(options, lists, steps);
+    return Object.assign(new LoadStep(options, lists, steps), { adopted });
   }
 
   get isCatchingUp(): boolean {
@@ -68,10 +69,18 @@ export class LoadStep {
     return this.#options.marks.flatMap(({ place, mark }) => (mark === this.from ? place : [])).join(" and ");
   }
 
+  checkNotRenamed(sharedWith: (mark: number) => Promise<string | undefined>): Promise<void> {
+    return checkNotRenamed(this.#options, sharedWith);
+  }
+
   /** Writes the list of this run, and returns its mark. @throws `OUTPUT_UNWRITABLE` */
   async record(load: LoadRecord): Promise<number> {
+    const { name, marks } = this.#options;
+    const outputs = Object.fromEntries(
+      marks.map(({ output, mark, unmarked }) => [output, mark === 0 ? (unmarked ?? null) : null]),
+    );
     if (await this.lists.hasConditionalWrites())
-      return await this.lists.add(this.#options.name, this.from, load);
+      return await this.lists.add(name, this.from, { ...load, outputs });
     const [reader, unit] = load.positions === undefined ? ["newFiles()", "file"] : ["newRows()", "row"];
     throw new FanfoldError(
       "OUTPUT_UNWRITABLE",

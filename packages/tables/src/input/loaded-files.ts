@@ -19,12 +19,22 @@ import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { createGunzip, createGzip } from "node:zlib";
 import { FanfoldError, withFlags } from "@fanfold/job";
-import { type Files, filesAt, isGone, listAll } from "@fanfold/stores";
+import { type Files, filesAt, inParallel, isGone, listAll, requestsAtATime } from "@fanfold/stores";
 
 export const loadsFolder = "_loads";
 
-/** `identity` is set on a disk, and stays the same if the file is renamed or reached through a link. */
-export type LoadedFile = readonly [load: number, path: string, version: string, identity?: string];
+/**
+ * On a disk, `identity` stays the same if the file is renamed or reached through a link, and `digest` is that of its content. With
+ * `first`, the line only records a new path or time of a file whose rows are from that earlier load and path.
+ */
+export type LoadedFile = readonly [
+  load: number,
+  path: string,
+  version: string,
+  identity?: string,
+  digest?: string,
+  first?: readonly [load: number, path: string],
+];
 
 /** The position of each input of `newRows()` as text, by its key. */
 export type Positions = Readonly<Record<string, string>>;
@@ -33,6 +43,7 @@ export interface LoadRecord {
   files(load: number): Iterable<LoadedFile>;
   /** Once a list has positions, all later ones must have them. */
   readonly positions?: Positions | undefined;
+  readonly outputs?: ListHead["outputs"];
 }
 
 /**
@@ -50,6 +61,15 @@ export interface ListHead {
   readonly base: number;
   /** The lists between this one and `base`, newest first. */
   readonly covers?: readonly number[];
+  /** The outputs of the run. For one that had rows and no mark, the value is its `unmarked`. */
+  readonly outputs?: Readonly<Record<string, string | null>> | undefined;
+  /** When the list was written. It is no part of the id. */
+  readonly atMs?: number;
+}
+
+export interface StoredList extends ListHead {
+  readonly id: number;
+  readonly atMs: number;
 }
 
 type Head = Omit<ListHead, "format" | "job"> & Partial<Pick<ListHead, "format">>;
@@ -130,6 +150,19 @@ export class LoadedFiles {
     return new Set(JSON.parse((await this.#files.note(`${mark}.skipped.json`))?.text ?? "[]"));
   }
 
+  /** Returns the lists that the runs of a job have written, also the failed ones. The latest comes first. */
+  async listsOf(job: string): Promise<readonly StoredList[]> {
+    const lists = await inParallel(await listAll(this.#files, ""), requestsAtATime, async (file) => {
+      const id = idOf(file.name);
+      // The list may be another job's, whose damage does not matter here.
+      const head = id && ((await this.#readHead(id).catch(() => undefined)) as ListHead | undefined);
+      return head && head.job === job
+        ? [{ ...head, id, atMs: head.atMs ?? (await file.stat()).modifiedMs }]
+        : [];
+    });
+    return lists.flat().sort((one, other) => other.atMs - one.atMs);
+  }
+
   /** Returns undefined if the list exists, or if no other covers it. */
   async #coverOf(id: number): Promise<readonly [cover: number, at: number] | undefined> {
     if (await this.#files.stat(nameOf(id)).catch((error: unknown) => !isGone(error))) return undefined;
@@ -142,9 +175,7 @@ export class LoadedFiles {
   }
 
   async #ids(): Promise<readonly number[]> {
-    return (await listAll(this.#files, ""))
-      .flatMap(({ name }) => /^\d+(?=\.jsonl\.gz$)/.exec(name) ?? [])
-      .map(Number);
+    return (await listAll(this.#files, "")).flatMap(({ name }) => idOf(name) || []);
   }
 
   /** Returns the lists from `newest` down to `base`, without that. */
@@ -183,7 +214,7 @@ export class LoadedFiles {
   }
 
   /** Writes the list of the load after `parent`, and returns its id. Runs that load the same files get the same id. */
-  async add(job: string, parent: number, { files, positions }: LoadRecord): Promise<number> {
+  async add(job: string, parent: number, { files, positions, outputs }: LoadRecord): Promise<number> {
     const load = (await this.headOf(parent)).load + 1;
     const format = positions === undefined ? 1 : 2;
     const copied: number[] = [];
@@ -198,7 +229,10 @@ export class LoadedFiles {
     const hash = createHash("sha256");
     const entriesOf = (id: number): AsyncIterable<readonly string[]> => this.#entries(id);
     async function* text(): AsyncGenerator<string> {
-      let lines = [JSON.stringify({ format, job, load, parent, base, ...cover } satisfies ListHead)];
+      const head: ListHead = { format, job, load, parent, base, ...cover, outputs };
+      hashed([JSON.stringify(head)]);
+      yield `${JSON.stringify({ ...head, atMs: Date.now() })}\n`;
+      let lines: string[] = [];
       if (positions !== undefined) lines.push(JSON.stringify([load, "", JSON.stringify(positions)]));
       for (const file of files(load)) {
         if (lines.length === linesAtATime) {
@@ -207,7 +241,7 @@ export class LoadedFiles {
         }
         lines.push(JSON.stringify(file));
       }
-      yield hashed(lines);
+      if (lines.length > 0) yield hashed(lines);
       for (const id of copied) for await (const each of entriesOf(id)) yield hashed(each);
     }
     const hashed = (lines: readonly string[]): string => {
@@ -274,6 +308,11 @@ export class LoadedFiles {
   #pathOf(id: number): string {
     return `${this.#folder}/${nameOf(id)}`;
   }
+}
+
+/** Returns 0 for a file that is no list. */
+function idOf(name: string): number {
+  return Number(/^\d+(?=\.jsonl\.gz$)/.exec(name)?.[0] ?? 0);
 }
 
 function nameOf(id: number): string {

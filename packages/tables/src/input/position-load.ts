@@ -74,6 +74,12 @@ export class PositionLoad {
     };
   }
 
+  /** Returns an input of this run that has a position in these. */
+  sharedWith(positions: Positions = {}): string | undefined {
+    const key = [...this.#moves.values()].find((move) => Object.hasOwn(positions, move.key))?.key;
+    return key && nameOf(key);
+  }
+
   /** Adds up the counts of the inputs. A count is absent if one of them cannot tell. Undefined without any input. */
   get rows(): Pick<Move, "found" | "waiting"> | undefined {
     const moves = [...this.#moves.values()];

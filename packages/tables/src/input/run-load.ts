@@ -1,5 +1,5 @@
 /** One run of a job with `newFiles()` or `newRows()`. All such inputs share one list, and so one mark in each output. */
-import type { Load, Warn } from "@fanfold/job";
+import { type Basis, FanfoldError, type Load, type Warn } from "@fanfold/job";
 import { FileLoad } from "./file-load.js";
 import { LoadStep, type StepOptions } from "./load-step.js";
 import { PositionLoad } from "./position-load.js";
@@ -14,7 +14,7 @@ export interface RunLoad {
   readonly files: FileLoad;
   readonly positions: PositionLoad;
   /** Call it after all inputs are listed. With `isDry` no list is written, and `to` is meaningless. */
-  end(isDry: boolean): Promise<Load>;
+  end(isDry: boolean): Promise<{ readonly load: Load } & Pick<Basis, "adopted" | "changed">>;
 }
 
 /** @throws `OUTPUT_UNWRITABLE` if the marks do not tell what the outputs have loaded */
@@ -28,17 +28,29 @@ export async function openLoad(options: RunOptions): Promise<RunLoad> {
       const [{ from, ahead }, counts] = [step, await files.end()];
       const [{ hasMoved, positions: after }, { rows }] = [positions.end(), positions];
       const load = { from, ahead, ...counts, ...(rows && { rows: { ...rows, hasFiles: files.hasInputs } }) };
+      await step.checkNotRenamed(
+        async (mark) =>
+          positions.sharedWith(await step.lists.positionsOf(mark)) ?? (await files.sharedWith(mark)),
+      );
+      const adopted = step.adopted.length > 0 && { adopted: step.adopted };
       if (step.isCatchingUp) {
         options.warn({
           code: "COMMIT_REPORT",
           text: `${step.behind} lacks ${rows ? "rows" : "files"} that the job's other outputs have, because it is new or a commit was interrupted. These are loaded first.`,
         });
-        return { ...load, to: ahead[0]! };
+        return { load: { ...load, to: ahead[0]! }, ...adopted };
       }
-      if (isDry || (counts.files === 0 && !hasMoved)) return { ...load, to: from };
+      const { changed } = files;
+      // An adopted mark is stored even without new input, so that the next run needs no answer.
+      if (isDry || (counts.files === 0 && !hasMoved && !adopted && !files.hasIgnored)) {
+        if (changed !== undefined && !isDry) throw new FanfoldError("INPUT_CHANGED", changed);
+        return { load: { ...load, to: from } };
+      }
+      const to = await step.record({ files: await files.entries(), positions: after });
       return {
-        ...load,
-        to: await step.record({ files: (number) => files.entries(number), positions: after }),
+        load: { ...load, to },
+        ...adopted,
+        ...(changed && { changed: `${changed} The other new files are loaded.` }),
       };
     },
   };

@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { catalogScheme, FanfoldError, isInCatalog, type TableBasis, type TableKind } from "@fanfold/job";
 import { currentStoreRun, inStoreRun } from "@fanfold/stores";
-import type { OutputMark } from "../input/load-step.js";
+import type { NamedMark } from "../input/unmarked-outputs.js";
 import type { Committer, Destination } from "../output/committer.js";
 import { discardDestination, publicationError, siteOf } from "../output/destination.js";
 import {
@@ -80,12 +80,11 @@ class CatalogCommitter {
   }
 
   async state(read: readonly string[]): ReturnType<Committer["state"]> {
-    const { loading, once } = this.#destination;
-    const [tables, marks]: [TableBasis[], OutputMark[]] = [[], []];
-    for (const { table } of this.#outputs) {
+    const [tables, marks]: [TableBasis[], NamedMark[]] = [[], []];
+    for (const { name, table } of this.#outputs) {
       const state = await table.state(read);
       if (state.table !== undefined) tables.push(state.table);
-      if ((loading ?? once) !== undefined) marks.push({ place: table.place, mark: state.mark });
+      if (state.mark !== undefined) marks.push({ ...state.mark, output: name });
     }
     const others = await (await this.others())?.state(read);
     return { tables: [...tables, ...(others?.tables ?? [])], marks: [...marks, ...(others?.marks ?? [])] };

@@ -9,10 +9,12 @@ import {
   warnJob,
 } from "@fanfold/job";
 import { forgetEarlyListings } from "../input/early-listings.js";
-import type { OutputMark } from "../input/load-step.js";
 import type { RunLoad } from "../input/run-load.js";
+import type { NamedMark } from "../input/unmarked-outputs.js";
 import type { Destination, OutputState } from "../output/committer.js";
 import { publicationError } from "../output/destination.js";
+import { finishCommittedJob } from "../output/updates/stopped-job.js";
+import { keyStateOf, type RunKey } from "./key-state.js";
 import { committerOf } from "./known-tables.js";
 import type { TableInput } from "./table.js";
 
@@ -20,7 +22,9 @@ export interface BasisRequest extends Omit<Destination, "out"> {
   readonly out: string | null;
   readonly sources: readonly TableInput[];
   readonly sinks?: Readonly<Record<string, SinkState>>;
-  readonly knownBy?: NonNullable<Destination["once"]>["knownBy"] | undefined;
+  /** Unlike `once`, it is also set if only sinks keep the key. */
+  readonly key?: RunKey | undefined;
+  readonly recover?: readonly string[] | undefined;
   /** Set to only look, as `explain` does. */
   readonly isDry?: boolean;
 }
@@ -61,7 +65,11 @@ export async function openBasis(request: BasisRequest): Promise<JobBasis> {
     if (reader.newFiles) source.inputs.forEach(checkHasNoQuery);
     // A new file is recorded even if a filter drops all its rows, so the filter must not hide it from the listing.
     if (reader.newFiles && load)
-      return { inputs: source.inputs, reader, selection: load.files.selection(reader) };
+      return {
+        inputs: source.inputs,
+        reader,
+        selection: load.files.selection({ inputs: source.inputs, reader }),
+      };
     const own = state.tables.find(({ root }) => root === tableRootOf(source));
     return own === undefined || own.version < 0
       ? source
@@ -77,22 +85,26 @@ export async function openBasis(request: BasisRequest): Promise<JobBasis> {
     load !== undefined || committer?.open !== undefined || state.tables.length + descriptions.length > 0;
   // Inputs must be at least as new as the basis, and as the files that the code of a source has written.
   if (hasBasis || sources.some(({ reader }) => reader.kind === "source")) forgetEarlyListings();
-  const marks = request.knownBy === undefined ? [] : marksOf(request, state);
+  const { isRepeat, ...key } = request.key
+    ? keyStateOf(request.key, marksOf(request, state), request.recover)
+    : { isRepeat: false };
+  if (isRepeat && request.once) await finishCommittedJob(out!).catch(asOutputError);
   return {
-    isRepeat: request.knownBy !== "nobody" && marks.length > 0 && marks.every(({ mark }) => mark === 1),
+    isRepeat,
     sources,
     see: (index, splits) => sources[index]!.selection && load!.files.see(splits),
     newFiles: () => load?.files.paths ?? [],
     async end() {
-      if (!hasBasis) return undefined;
+      if (!hasBasis) return request.key && { tables: [], sinks: [], ...key };
       const step = await load?.end(isDry).catch(asOutputError);
-      if (step !== undefined && step.from === step.to) await committer?.maintain?.();
+      if (step !== undefined && step.load.from === step.load.to) await committer?.maintain?.();
       const opened = await committer?.open?.(readRootsOf(request)).catch(asOutputError);
       const created = opened?.tables.filter(({ root }) => !state.tables.some((each) => each.root === root));
       return {
         tables: [...state.tables, ...(created ?? [])],
         sinks: [...descriptions, ...(opened?.sinks ?? [])],
-        ...(step && { load: step }),
+        ...key,
+        ...step,
       };
     },
   };
@@ -124,11 +136,20 @@ async function loadOf(request: BasisRequest, state: OutputState): Promise<RunLoa
   const { out, loading, warn = warnJob } = request;
   if (out === null || loading === undefined) return undefined;
   const marks = marksOf(request, state);
-  return (await import("../input/run-load.js")).openLoad({ ...loading, out, marks, warn });
+  return (await import("../input/run-load.js")).openLoad({
+    ...loading,
+    out,
+    marks,
+    recover: request.recover ?? [],
+    warn,
+  });
 }
 
-function marksOf({ loading, sources, sinks = {} }: BasisRequest, state: OutputState): readonly OutputMark[] {
-  const marks = [...Object.values(sinks).flatMap(({ loaded }) => loaded ?? []), ...state.marks];
+function marksOf({ loading, sources, sinks = {} }: BasisRequest, state: OutputState): readonly NamedMark[] {
+  const ofSinks = Object.entries(sinks).flatMap(([output, { loaded }]) =>
+    loaded ? { ...loaded, output } : [],
+  );
+  const marks = [...ofSinks, ...state.marks];
   const shared = marks.find(({ place }, index) => marks.findIndex((each) => each.place === place) < index);
   if (shared !== undefined)
     throw new FanfoldError(

@@ -1,6 +1,6 @@
 /** The interface of a kind of table with a transaction log. Each has a package of its own, which `known-tables.ts` loads on demand. */
 import type { StoredPart } from "@fanfold/formats";
-import type { OutputOptions, OutputTable, Split, TableBasis, WriterSpec } from "@fanfold/job";
+import type { OutputMark, OutputOptions, OutputTable, Split, TableBasis, WriterSpec } from "@fanfold/job";
 import type { MemoryBudget, RecordSink } from "@fanfold/records";
 import type { Committer, Destination } from "../output/committer.js";
 import type { AfterStep, PublishRequest, WinningFile } from "../output/publish-request.js";
@@ -60,8 +60,8 @@ export interface CatalogOutput {
   readonly place: string;
   /** Fails if the job could not commit. It changes nothing. */
   check(): Promise<void>;
-  /** Returns the job's mark, and the table's basis if it exists. @param read the paths of the tables that the job reads */
-  state(read: readonly string[]): Promise<{ readonly table?: TableBasis; readonly mark: number }>;
+  /** Returns the job's mark if it has a load or a key, and the table's basis if it exists. @param read the paths of the tables that the job reads */
+  state(read: readonly string[]): Promise<{ readonly table?: TableBasis; readonly mark?: OutputMark }>;
   /** Creates the table unless it exists. Returns its basis, as if it had no rows, and what tasks must know to write it. */
   open(read: readonly string[]): Promise<{ readonly table: TableBasis; readonly description: string }>;
   /** Does all that may fail before any output commits. */

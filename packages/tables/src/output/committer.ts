@@ -1,6 +1,6 @@
 /** The interface of the protocols that publish a job's files. */
 import type { Basis, TableBasis } from "@fanfold/job";
-import type { OutputMark } from "../input/load-step.js";
+import type { NamedMark } from "../input/unmarked-outputs.js";
 import type { AfterStep, PublishRequest } from "./publish-request.js";
 import type { ShortManifest } from "./short-manifest.js";
 
@@ -14,8 +14,8 @@ export interface Destination
 /** The part of a job's `Basis` that a destination holds. */
 export interface OutputState {
   readonly tables: readonly TableBasis[];
-  /** The mark of each part of the destination that commits on its own. With `once`, it is 1 if that part has the key. */
-  readonly marks: readonly OutputMark[];
+  /** Set if the job loads new files or has a key. */
+  readonly marks: readonly NamedMark[];
 }
 
 /** Returns the folder of an output. The main output has no name, or the name `part`, and is the output folder itself. */

@@ -1,15 +1,15 @@
 /** Commits plain files: as a new output, or as an update of an existing one. */
 
 import { twinOf } from "@fanfold/records";
-import { isInStore, manifestName, markOf, outputStoreOf, pendingName } from "@fanfold/stores";
-import type { OutputMark } from "../input/load-step.js";
+import { isInStore, manifestName, outputStoreOf, pendingName } from "@fanfold/stores";
+import type { NamedMark } from "../input/unmarked-outputs.js";
 import type { Committer, Destination } from "./committer.js";
 import { discardDestination, siteOf } from "./destination.js";
 import { Publication } from "./disk/publication.js";
+import { statesOfFolders } from "./folder-marks.js";
 import type { OutputSite } from "./output-site.js";
 import type { AfterStep, PublishRequest } from "./publish-request.js";
 import { hasJobId } from "./published-names.js";
-import { foldersWithoutKey } from "./short-manifest.js";
 import { removeAbandoned } from "./updates/abandoned-jobs.js";
 
 /** Chooses how a job's files enter the output: by renames on a disk, and by completing their uploads in a store. */
@@ -58,14 +58,8 @@ export function fileCommitter(destination: Destination): Committer {
   };
 }
 
-/** Returns the mark of the plain files in the output folder, if the job loads new files or has a key. */
-export async function folderMarks({ out, loading, once }: Destination): Promise<readonly OutputMark[]> {
-  if ((loading ?? once) === undefined) return [];
-  const { files } = await siteOf(out);
-  const head = await files.head(manifestName);
-  // The commit looks for the key again, so a manifest that is being replaced costs only work.
-  const lacking = once && (await foldersWithoutKey(files, head, once).catch(() => undefined));
-  return [{ place: out, mark: loading ? markOf(head, loading.name) : Number(lacking?.length === 0) }];
+export async function folderMarks(destination: Destination): Promise<readonly NamedMark[]> {
+  return statesOfFolders((await siteOf(destination.out)).files, destination);
 }
 
 async function check(destination: Destination): Promise<void> {

@@ -1,4 +1,4 @@
-import type { Basis, OutputMode, OutputOptions, OutputTable, Warn } from "@fanfold/job";
+import type { OutputMode, OutputOptions, OutputTable, Warn } from "@fanfold/job";
 import type { Manifest } from "@fanfold/stores";
 import { isInStore } from "@fanfold/stores";
 
@@ -48,7 +48,7 @@ export interface PublishRequest {
   readonly once?: OutputOptions["once"] | undefined;
   readonly partition?: OutputOptions["partition"] | undefined;
   readonly maxDeleted?: OutputOptions["maxDeleted"] | undefined;
-  readonly origin?: Basis["origin"] | undefined;
+  readonly recover?: OutputOptions["recover"] | undefined;
   readonly basis?: OutputOptions["basis"] | undefined;
   /** Set if an update stands for a whole output, as in a store or beside tables: there must be no earlier one, unless `force` replaces it. */
   readonly isWhole?: boolean;

@@ -2,7 +2,7 @@
 import { createHash, type Hash } from "node:crypto";
 import { basename, dirname, extname } from "node:path";
 import type { InputFiles, Manifest, ManifestFile, ManifestHead, ManifestPart } from "@fanfold/stores";
-import { isValueFolder, manifestName } from "@fanfold/stores";
+import { isValueFolder } from "@fanfold/stores";
 import { manifestOf, type PublishRequest } from "./publish-request.js";
 
 /**
@@ -95,27 +95,11 @@ export async function* partsOf(
   else yield* files.parts(name);
 }
 
-type Once = NonNullable<PublishRequest["once"]>;
-
-/** Returns the run's folders that lack its key in a manifest; undefined if that was replaced since its head was read. */
-export async function foldersWithoutKey(
-  files: InputFiles,
-  head: ManifestHead | undefined,
-  { name, key, folders = [""] }: Once,
-): Promise<readonly string[] | undefined> {
-  if (head?.mode === undefined) return folders;
-  let last: ManifestPart = {};
-  for await (last of partsOf(files, manifestName, head));
-  if (last.jobId !== head.jobId) return undefined;
-  return folders.filter((folder) => !last.once?.[`${name}/${folder}`]?.includes(key));
-}
-
-export function withKey(
-  known: Manifest["once"],
-  { name, key, folders = [""] }: Once,
-): NonNullable<Manifest["once"]> {
-  const own = folders.map((folder) => [`${name}/${folder}`, [...(known?.[`${name}/${folder}`] ?? []), key]]);
-  return { ...known, ...Object.fromEntries(own) };
+/** Returns the output that a file belongs to: its top folder, or else the first word of its name. */
+export function tableOf(name: string): string {
+  const [first = "", ...others] = name.split("/");
+  if (others.length > 0) return isValueFolder(first) ? "part" : first;
+  return first.split("-")[0]!;
 }
 
 export async function* filesOf(parts: AsyncIterable<ManifestPart>): AsyncGenerator<ManifestFile> {

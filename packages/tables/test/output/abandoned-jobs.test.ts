@@ -120,7 +120,7 @@ describe.each(places)("cleaning up %s", (_, newOut) => {
     [
       "keeps the lock of a dead job that has appended, for its rerun to find",
       deadOwner,
-      { jobId: "a", mode: "append" },
+      { jobId: "a", mode: "append", origin: { asked: "tue" } },
       "a",
     ],
     ["keeps the lock of a live job", () => liveOwner, { jobId: "old" }, "a"],

@@ -313,9 +313,9 @@ describe.each(places)("taking over an output %s", (_, newOut) => {
   });
 
   test.each([
-    ["finishes", { isRetried: true }, false, ["mon a", "tue b", "wed c"]],
-    ["undoes", {}, false, ["mon a", "wed c"]],
-    ["undoes", { isRetried: true }, true, ["mon a", "wed c"]],
+    ["finishes", { isRetried: true }, false, ["mon a", "tue b", "tue b"]],
+    ["undoes", {}, false, ["mon a", "tue b"]],
+    ["undoes", { isRetried: true }, true, ["mon a", "tue b"]],
   ] as const)(
     "%s an append with a sink that has failed with %j (listed as failed: %s)",
     async (_, how, isListed, rows) => {
@@ -331,7 +331,7 @@ describe.each(places)("taking over an output %s", (_, newOut) => {
       await expect(publish(failed, crashAt("add the files"))).rejects.toThrow("crashed");
       await ageLock(await siteWith(out));
       await publish(
-        await nightlyJob(out, ["wed c"], { mode: "append", failedJobs: isListed ? [failed.jobId] : [] }),
+        await nightlyJob(out, ["tue b"], { mode: "append", failedJobs: isListed ? [failed.jobId] : [] }),
       );
       expect(await rowsIn(out)).toEqual(rows);
     },

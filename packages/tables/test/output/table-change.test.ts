@@ -1,5 +1,5 @@
 /** The files that an update keeps, and the manifest and warnings that it gives. */
-import { csv, delta, loadConflictText } from "@fanfold/job";
+import { csv, delta } from "@fanfold/job";
 import { type ManifestFile, paced } from "@fanfold/stores";
 import { describe, expect, test, vi } from "vitest";
 import {
@@ -12,9 +12,10 @@ import {
 import { LoadedFiles } from "../../src/input/loaded-files.js";
 import { fileCommitter } from "../../src/output/file-committer.js";
 import type { NewFiles } from "../../src/output/output-site.js";
+import { tableOf } from "../../src/output/short-manifest.js";
 import { recordSkippedFiles } from "../../src/output/skipped-files.js";
 import { CommitObserver } from "../../src/output/updates/commit-state.js";
-import { TableChange, tableOf } from "../../src/output/updates/table-change.js";
+import { TableChange } from "../../src/output/updates/table-change.js";
 import { nightlyJob, rowsIn } from "../table-updates.js";
 import {
   all,
@@ -63,6 +64,7 @@ async function changeOf(
 
 const replacedBy = async (...change: Parameters<typeof changeOf>) =>
   all((await changeOf(...change)).replaced());
+const loading = { name: "nightly", reload: [] };
 const replacing = { mode: "replace-partitions" } as const;
 
 test("a file belongs to the output of its top folder, or of its first word", () => {
@@ -95,26 +97,28 @@ describe("an update replaces", () => {
     await expect(changeOf([], [], { isWhole: true })).rejects.toThrow("already exists");
   });
 
-  test("the files of an interrupted append only if it has the same ones in the same folders", async () => {
-    const file = (name: string, sha256: string) => ({ name, sha256, jobId: "old" });
-    const old = ["d=1/part-0.csv", file("d=1/part-old-0.csv", "x"), file("d=2/part-old-1.csv", "y")];
-    const same = [file("d=2/part-new-0.csv", "y"), file("d=1/part-new-1.csv", "x")];
-    const rerun = { head: { mode: "append" }, interrupted: ["old"] };
+  test("the files of an interrupted append only if it has read the same files", async () => {
+    const file = (name: string) => ({ name, jobId: "old" });
+    const old = ["d=1/part-0.csv", file("d=1/part-old-0.csv"), file("d=2/part-old-1.csv")];
+    const same = ["d=2/part-new-0.csv", "d=1/part-new-1.csv"];
+    const origin = { asked: "tue", names: [["in"]], found: "files" };
+    const from = (other: object) => ({ basis: { tables: [], sinks: [], origin: { ...origin, ...other } } });
+    const rerun = { head: { mode: "append", origin }, interrupted: ["old"], ...from({}) };
     const outcome = async (added: Files, options: Options = {}) => {
       const change = await changeOf(old, added, { ...rerun, ...options });
       return [await all(change.replaced()), ...change.warnings.map(({ code, text }) => `${code}: ${text}`)];
     };
     expect(await outcome(same)).toEqual([
       ["d=1/part-old-0.csv", "d=2/part-old-1.csv"],
-      "COMMIT_REPORT: job old had appended the same files before it stopped, so they are not appended twice",
+      "COMMIT_REPORT: job old had appended its files before it stopped, and those of this job replace them",
     ]);
-    expect(await outcome([file("d=1/part-new-0.csv", "y"), file("d=2/part-new-1.csv", "x")])).toEqual([
-      [],
-      "COMMIT_REPORT: job old had appended its files before it stopped; those of this job differ, and are appended too",
-    ]);
-    for (const options of [{ interrupted: ["other"] }, { head: replacing }, { basis: basisOf(0, 1) }])
+    await expect(outcome(same, from({ found: "more" }))).rejects.toThrow(
+      /job old stopped.*undo=old.*finish=old/,
+    );
+    const others = [from({ asked: "wed" }), { recover: ["finish=old"] }, { interrupted: ["other"] }];
+    for (const options of [...others, { head: replacing }, { loading, basis: basisOf(0, 1) }])
       expect(await outcome(same, options)).toEqual([[]]);
-    expect(await outcome([], replacing)).toEqual([[]]);
+    expect(await outcome([], { ...replacing, basis: undefined })).toEqual([[]]);
   });
 });
 
@@ -227,20 +231,25 @@ describe("the manifest after an update", () => {
     });
   });
 
-  test("changes only the job's own mark, and warns of a plain output that has missed earlier loads", async () => {
-    const { warn, warnings } = warningLog();
-    const head = { loads: { nightly: 1, weekly: 7 }, loaded: { nightly: ["a"], weekly: ["w"] } };
-    const tables = ["t", "u"].map((name) => ({ name, writer: delta({ fields: { id: "int32" } }).writer }));
-    const job = { warn, tables, outputNames: ["a", "b", "t"] };
-    expect((await changeOf([], [], { ...job, head })).manifest).toMatchObject(head);
-    await changeOf([], [], { ...job, basis: basisOf(0, 1) });
-    expect((await changeOf([], [], { ...job, head, basis: basisOf(1, 2) })).manifest).toMatchObject({
-      loads: { nightly: 2, weekly: 7 },
-      loaded: { nightly: ["a", "b"], weekly: ["w"] },
+  test("changes only the marks of the outputs that take the load", async () => {
+    const head = { loads: { nightly: 1, weekly: 7 }, loaded: { nightly: ["a", "c"], weekly: ["w"] } };
+    const marksAfter = async (folders: string[], from: number) => {
+      const run = { loading: { ...loading, folders }, basis: basisOf(from, 2) };
+      const { loads, loaded } = (await changeOf([], [], { ...run, head })).manifest;
+      return { loads, loaded };
+    };
+    expect((await changeOf([], [], { head })).manifest).toMatchObject(head);
+    expect(await marksAfter(["a"], 1)).toEqual({
+      loads: { nightly: 2, "nightly/c": 1, weekly: 7 },
+      loaded: { nightly: ["a"], weekly: ["w"] },
     });
-    expect(warnings).toEqual([
-      'OUTPUT_INCOMPLETE: The output "b" was not in the previous run of nightly, so it lacks the rows of files that were loaded without it. To load all files into it, use a job with another name.',
-    ]);
+    expect((await marksAfter(["b"], 0)).loads).toEqual({
+      nightly: 2,
+      "nightly/a": 1,
+      "nightly/c": 1,
+      weekly: 7,
+    });
+    await expect(marksAfter(["a", "b"], 1)).rejects.toMatchObject({ code: "OUTPUT_CONFLICT" });
   });
 });
 
@@ -320,7 +329,7 @@ describe.each(places)("an update %s", (_, newOut) => {
   test("takes a load once, and refuses another that began from the same mark", async () => {
     const [out, onAlreadyLoaded] = [newOut(), vi.fn()];
     const load = (row: string, to: number) =>
-      nightlyJob(out, [row], { ...append, basis: basisOf(0, to), onAlreadyLoaded });
+      nightlyJob(out, [row], { ...append, loading, basis: basisOf(0, to), onAlreadyLoaded });
     await publish(await load("mon a", 5));
     const again = await load("mon b", 5);
     expect((await publish(again)).files).toEqual([]);
@@ -333,21 +342,23 @@ describe.each(places)("an update %s", (_, newOut) => {
     expect(onAlreadyLoaded.mock.calls).toEqual([["sales"], ["part"], ["plain"]]);
     await expect(publish(await load("mon c", 6))).rejects.toMatchObject({
       code: "OUTPUT_CONFLICT",
-      message: loadConflictText(out),
+      message: expect.stringContaining(`Another run of this job has loaded into ${out} `),
       details: { path: out },
     });
     expect(await rowsIn(out)).toEqual(["mon a"]);
     expect(await fileCommitter({ ...again, loading: { name: "nightly", reload: [] } }).state([])).toEqual({
       tables: [],
-      marks: [{ place: out, mark: 5 }],
+      marks: [{ output: "part", place: out, mark: 5, others: [] }],
     });
-    expect(await fileCommitter(again).state([])).toEqual({ tables: [], marks: [] });
+    expect(await fileCommitter({ ...again, loading: undefined }).state([])).toEqual({
+      tables: [],
+      marks: [],
+    });
   });
 
   test("may begin where a first load or update is unfinished, but not a whole output", async () => {
     const out = newOut();
     const check = (options = {}) => checkDestination(out, { force: false, ...append, ...options });
-    const loading = { name: "nightly", reload: [] };
     await put(out, { _PENDING: { jobId: "a", ...append } });
     await check();
     await put(out, { _PENDING: { jobId: "a" } });

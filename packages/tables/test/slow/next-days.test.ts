@@ -12,7 +12,7 @@ import { lockHolder } from "../../src/output/updates/commit-state.js";
 import { readTable, stagedJob } from "../delta-jobs.js";
 import { pauses } from "../output/pauses.js";
 import { deadOwner } from "../output/places.js";
-import { rowsIn } from "../table-updates.js";
+import { originOf, rowsIn } from "../table-updates.js";
 import { intercept, places } from "./storage-calls.js";
 
 const table = delta({ fields: { day: "string", item: "string" }, partitionBy: ["day"] });
@@ -40,7 +40,7 @@ async function loadOf(out: string, day: string, hasKey: boolean) {
   const once = { name: "load", key: day, knownBy: "folder" } as const;
   const options = { mode: "append", ...(hasKey && { once }) } as const;
   const job = await stagedJob(out, table, [{ day, item: "a" }], options, ["current", "archive"]);
-  return { ...job, origin: { asked: day, found: day } };
+  return { ...job, ...originOf([day], options) };
 }
 
 async function daysAt(out: string) {

@@ -15,7 +15,7 @@ import { siteOf } from "../../src/output/destination.js";
 import { readTable, stagedJob } from "../delta-jobs.js";
 import { holdOpen } from "../open-files.js";
 import { pauses } from "../output/pauses.js";
-import { nightlyJob, rowsIn } from "../table-updates.js";
+import { nightlyJob, originOf, rowsIn } from "../table-updates.js";
 import { intercept, places } from "./storage-calls.js";
 
 const faults = {
@@ -53,7 +53,8 @@ async function jobAt(out: string, [mode, outputs]: Scenario, rows: string[]) {
   if (!outputs.endsWith("Delta"))
     return nightlyJob(out, rows, { ...options, hasSinks: outputs !== "files" }, undefined, false);
   const records = rows.map((row) => ({ day: row.slice(0, 3), item: row.slice(4) }));
-  return stagedJob(out, table, records, options, outputs === "Delta" ? ["current"] : ["current", "archive"]);
+  const names = outputs === "Delta" ? ["current"] : ["current", "archive"];
+  return { ...(await stagedJob(out, table, records, options, names)), ...originOf(rows, options) };
 }
 
 async function outputsAt(out: string, [, outputs]: Scenario): Promise<string[][]> {

@@ -12,8 +12,9 @@ import {
   extensionOf,
   FanfoldError,
   isTransientError,
-  type Load,
   type LoadingTransaction,
+  type MarkStep,
+  markStepOf,
   mergeCounters,
   type OutputOptions,
   type SinkTransaction,
@@ -55,7 +56,7 @@ export interface SinkStepOrder extends Pick<OutputOptions, "once" | "partition">
   /** The files with the sink's values from the winning attempts, in task order. */
   readonly paths: readonly string[];
   readonly ownerPid?: number | undefined;
-  readonly load?: Load | undefined;
+  readonly load?: MarkStep | undefined;
   readonly skipped?: SkippedInput | undefined;
 }
 
@@ -187,7 +188,7 @@ function stepOf(order: PublishOrder, bundlePath: string, paths: readonly string[
     output: order.name,
     params: Buffer.from(order.params as Uint8Array).toString("base64"),
     paths,
-    load: order.basis?.load,
+    load: markStepOf(order, order.name),
     ...(order.once && { once: order.once }),
     ...(order.partition && { partition: order.partition }),
     skipped: order.skipped,

@@ -2,6 +2,7 @@
 
 import { FanfoldError, isIdle, type Split, type Warn } from "@fanfold/job";
 import { encodePlain, type WorkerOrder, type WorkerToCoordinator } from "@fanfold/protocol";
+import { decodeValue } from "@fanfold/records";
 import { TaskCache } from "@fanfold/reuse";
 import { mountedLocations } from "@fanfold/stores";
 import { markStaging, prepareDestination } from "@fanfold/tables";
@@ -31,7 +32,8 @@ export async function listInputs(
         await list.add(split);
       }
     };
-    const basis = await listJob(order, { open, warn, take });
+    const run = order.run && { ...order.run, params: decodeValue(order.run.params as Uint8Array) };
+    const basis = await listJob({ ...order, run }, { open, warn, take });
     if (basis !== undefined && isIdle(basis)) return { type: "inputsListed", jobId, splits: [], basis };
     for (const each of outs) await prepareDestination(each, jobId, order.isAlone);
     const partitions = cache && (await new TaskCache(cache.dir, cache.jobName).partitions());

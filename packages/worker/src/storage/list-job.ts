@@ -1,10 +1,10 @@
 /** The steps before a job's first task. Workers, scripts and other engines share them, so that all have the same rules. */
 
-import { createHash } from "node:crypto";
 import type { Basis, OutputOptions, Split, Warn } from "@fanfold/job";
 import type { WorkerOrder } from "@fanfold/protocol";
 import {
   checkDestination,
+  checkStoppedJob,
   openBasis,
   splitsByInput,
   type TableInput,
@@ -12,6 +12,7 @@ import {
 } from "@fanfold/tables";
 import type { Opened, OpenJob } from "../executor/job-opening.js";
 import { folderOptionsOf } from "../run-options.js";
+import { RunDigests, type RunIdentity } from "./run-digests.js";
 import { outsOf } from "./storage-view.js";
 
 type ListOrder = Extract<WorkerOrder, { type: "listInputs" }>;
@@ -23,8 +24,8 @@ export interface JobListing
   readonly keepsNumbers?: ListOrder["keepsNumbers"];
   /** Whether the job ends with this process. */
   readonly isAlone?: boolean;
-  /** The arguments and parameters of a script, which has none in its spec. */
-  readonly words?: readonly string[];
+  /** Needed for a run with a key or a mode. Its parameters are decoded. */
+  readonly run?: RunIdentity | undefined;
   /** The output in whose staging folder sources write their files. Default: `out`. */
   readonly sourcesOut?: string;
 }
@@ -58,7 +59,9 @@ export async function listJob(
       for (const warning of opened.warnings ?? []) warn?.(warning);
       return opened.splits;
     }));
-  const start = await openBasis({ ...options, out, sources, sinks, warn, knownBy: job.once?.knownBy });
+  const digests = job.run && new RunDigests(job.run, sources, out);
+  const key = job.once && { ...job.once, digest: digests?.ofKey(job.once) ?? 1 };
+  const start = await openBasis({ ...options, out, sources, sinks, warn, key });
   if (start.isRepeat) return { tables: [], sinks: [], isRepeat: true };
   const followed = open && (await followSources(start.sources, open, warn));
   const listing = {
@@ -71,30 +74,21 @@ export async function listJob(
     warn,
   };
   let source = 0;
-  const files =
-    mode === "append" && sources.every(({ reader }) => reader.kind !== "source") && createHash("sha256");
+  const append = mode === "append" && (job.once ?? job.loading) === undefined ? digests : undefined;
   for await (const splits of splitsByInput(
     start.sources,
     listing,
     known?.map((own, n) => followed?.[n] ?? own),
   )) {
     start.see(source, splits);
-    if (files)
-      for (const { ranges } of splits)
-        for (const { path, start, fileBytes, modifiedMs } of ranges)
-          if (start === 0) files.update(`${source} ${fileBytes} ${modifiedMs} ${path}\0`);
+    append?.see(source, splits);
     await take(source++, splits);
   }
+  const origin = append?.origin();
+  if (origin !== undefined && out !== null)
+    await checkStoppedJob(out, { origin, recover: job.recover, warn });
   const basis = await start.end();
-  if (mode !== "append") return basis;
-  const named = JSON.stringify([sources.map(({ inputs }) => inputs), job.words]);
-  const asked = createHash("sha256").update(named).digest("base64url");
-  return {
-    tables: [],
-    sinks: [],
-    ...basis,
-    origin: { asked, ...(files && { found: files.digest("base64url") }) },
-  };
+  return origin === undefined ? basis : { tables: [], sinks: [], ...basis, origin };
 }
 
 /** Lists the sources of `newRows()`. That takes a second call of the job's code, because the first one tells the marks of its sinks. */

@@ -2,9 +2,16 @@
  * Lists a job's inputs and publishes its outputs. Workers do this because they have access to the storage.
  */
 
-import { createHash } from "node:crypto";
 import { join } from "node:path";
-import { FanfoldError, isMergeOutput, keyTakenWarning, type Warn, warnJob } from "@fanfold/job";
+import {
+  catalogScheme,
+  FanfoldError,
+  isMergeOutput,
+  markStepOf,
+  takenWarnings,
+  type Warn,
+  warnJob,
+} from "@fanfold/job";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import { placeholderOf, skippedOutputName, twinOf } from "@fanfold/records";
 import type { ManifestSummary, PublicationWinner } from "@fanfold/scheduler";
@@ -90,10 +97,12 @@ async function publishFiles(
     return { out, files: [] };
   }
   const act = step === "prepare" ? preparePublication : commitPublication;
+  const skipped: string[] = [];
   const onSkipped = (output: string): void => {
     const table = order.tables?.find(({ name = "part" }) => name === output)?.writer.table?.name;
     const place = table ?? (output === "part" ? out : `${out}/${output}`);
-    if (order.once) warn(keyTakenWarning(place, order.once.key));
+    for (const warning of takenWarnings(place, markStepOf(order, output))) warn(warning);
+    skipped.push(table === undefined ? output : catalogScheme + table);
     onAlreadyLoaded?.(output);
   };
   const manifest = await act(
@@ -105,7 +114,9 @@ async function publishFiles(
     },
     afterStep,
   );
-  const files = manifest.files.map((file) => {
+  const isAdded = ({ name }: { readonly name: string }): boolean =>
+    !skipped.some((output) => output === "part" || `${name}/`.startsWith(`${output}/`));
+  const files = manifest.files.filter(isAdded).map((file) => {
     const { name, bytes, records, sha256 } = file;
     return "count" in file ? file : { name, bytes, records, sha256 };
   });
@@ -120,7 +131,6 @@ function publicationOf(order: PublishOrder, out: string, recordsDir: string): Pu
     jobName,
     ...folderOptionsOf(order),
     ...(order.replacesOwn && { force: true, owner: jobName }),
-    ...originOf(order),
     counters,
     inFolders,
     hasSinks: order.hasSinks,
@@ -141,14 +151,6 @@ function publicationOf(order: PublishOrder, out: string, recordsDir: string): Pu
     createdAt: new Date(createdMs).toISOString(),
     ...(collectRecords ? { recordsDir } : {}),
   };
-}
-
-function originOf({ basis, jobName, params }: PublishOrder): Pick<PublishRequest, "origin"> {
-  if (basis?.origin === undefined) return {};
-  const asked = createHash("sha256")
-    .update(`${jobName} ${basis.origin.asked}`)
-    .update(params as Uint8Array);
-  return { origin: { ...basis.origin, asked: asked.digest("base64url") } };
 }
 
 /** Lists the files of typed records. They are outside the output folder, so their names are full paths. */

@@ -5,7 +5,15 @@
  */
 
 import { join } from "node:path";
-import { type ErrorReport, FanfoldError, isPipelinePlan, outputOptionsOf, type Warn } from "@fanfold/job";
+import {
+  type ErrorReport,
+  FanfoldError,
+  forCommit,
+  isPipelinePlan,
+  markStepOf,
+  outputOptionsOf,
+  type Warn,
+} from "@fanfold/job";
 import {
   commitError,
   foldersOf,
@@ -72,7 +80,10 @@ export async function publishAll(publication: Publication): Promise<readonly Pub
     if (participant.kind !== "folder") continue;
     for (const file of files) further.push({ ...file, name: `${participant.out}/${file.name}` });
   }
-  return [...(await commit(main, publication)), ...further];
+  const files = [...(await commit(main, publication)), ...further];
+  const changed = publication.spec.options.basis?.changed;
+  if (changed !== undefined) throw new FanfoldError("INPUT_CHANGED", changed);
+  return files;
 }
 
 async function commit(participant: Participant, publication: Publication): Promise<readonly PublishedFile[]> {
@@ -107,19 +118,19 @@ async function perform(
   publication: Publication,
 ): Promise<readonly PublishedFile[]> {
   const { spec, jobId, createdMs, counters, warn } = publication;
+  const options = forCommit(spec.options, () => publication.winners.flatMap(({ outputs }) => outputs));
   const winners = step === "abort" ? [] : winnersFor(participant, publication);
   if (participant.kind === "sink") {
     const { code, params, skips } = publication;
     const paths = step === "prepare" ? await valuePaths(winners, publication) : [];
-    const [output, load] = [participant.name, spec.options.basis?.load];
+    const [output, load] = [participant.name, markStepOf(options, participant.name)];
     const transaction = {
       jobId: publication.transactionId ?? jobId,
       ...runOfSinks(spec.name, spec.options),
       output,
       params,
       ownerPid: process.pid,
-      ...(load && { load }),
-      ...((load ?? spec.options.once) && { onAlreadyLoaded: () => publication.onAlreadyLoaded?.(output) }),
+      ...(load && { load, onAlreadyLoaded: () => publication.onAlreadyLoaded?.(output) }),
     };
     const answer = await runSinkStep(code, transaction, {
       sinkStep: step,
@@ -144,7 +155,7 @@ async function perform(
     ...participant,
     main: spec.out,
     others: isMain ? further : further.slice(0, further.indexOf(participant.out!)),
-    ...outputOptionsOf(spec.options),
+    ...outputOptionsOf(options),
     collectRecords: false,
     bundle: spec.bundle,
     params: spec.params,

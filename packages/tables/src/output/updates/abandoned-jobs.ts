@@ -49,5 +49,5 @@ export async function cleanUp(site: OutputSite, jobId: string): Promise<void> {
   await discardAt(site, jobId);
   // Keep the lock of a killed job that has committed an append. It tells the next append that it may be a
   // retry of that job.
-  if (!isPublished || published.mode !== "append") await releaseLock(site, jobId);
+  if (!isPublished || published.origin === undefined) await releaseLock(site, jobId);
 }

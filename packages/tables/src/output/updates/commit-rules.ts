@@ -1,4 +1,5 @@
 /** The decisions of a commit. They are pure functions of the state that `commit-state.ts` has observed. */
+import { FanfoldError, type Origin, recoverWith } from "@fanfold/job";
 import type { PublishRequest } from "../publish-request.js";
 import type { CommitState } from "./commit-state.js";
 
@@ -37,23 +38,49 @@ export interface Leftover {
   readonly life: "dead" | "lost" | "stalled";
 }
 
-/**
- * Decides what the next job does with the commit of a stopped one. `compare` finishes it, and the next job then replaces its files
- * if it has written the same ones. Undoing is safe if nothing else is published, or if the next job brings the same rows.
- */
-export function fateOf(
-  { decision, life }: Leftover,
-  next: Pick<PublishRequest, "origin">,
-): "finish" | "compare" | "undo" {
+/** `ask`: the facts do not decide, so the user must. */
+type Fate = "finish" | "undo" | "ask";
+
+/** The run that comes after a stopped one. */
+export interface NextRun {
+  readonly origin?: Origin | undefined;
+  readonly recover?: readonly string[] | undefined;
+}
+
+/** Decides what the next job does with the commit of a stopped one. Undoing is safe if nothing else is published. */
+export function fateOf({ decision, life }: Leftover, next: NextRun): Fate {
   if (decision === undefined) return "undo";
   if (decision.once !== undefined) return "finish";
   if (!isAppend(decision)) return life === "dead" ? "undo" : "finish";
   if (life === "stalled" && !decision.hasFailed) return "finish";
-  const { origin } = decision;
-  // Earlier releases noted no origin.
-  if (isOnlyOutput(decision) || origin === undefined) return "undo";
-  if (origin.asked !== next.origin?.asked) return "finish";
-  return origin.found !== undefined && origin.found === next.origin.found ? "undo" : "compare";
+  // The next run of a load brings what the folder lacks.
+  if (isOnlyOutput(decision) || decision.loading !== undefined) return "undo";
+  return fateOfAppend({ jobId: decision.jobId, origin: decision.basis?.origin ?? { asked: "" } }, next);
+}
+
+/** Decides about a stopped append that has published rows. It is undone only for a run that is known to bring the same ones. */
+export function fateOfAppend(
+  { jobId, origin }: { readonly jobId: string; readonly origin: Origin | undefined },
+  { origin: next, recover = [] }: NextRun,
+): Fate {
+  if (recover.includes(`undo=${jobId}`)) return "undo";
+  // Only an append without a key can repeat one.
+  if (recover.includes(`finish=${jobId}`) || next === undefined || origin === undefined) return "finish";
+  if (origin.names === undefined) return "ask";
+  // A repeat may name more files than the stopped run, as when the shell expands a glob, but not fewer.
+  const isNamed = ([first]: readonly string[], index: number): boolean =>
+    first === undefined || next.names?.[index]?.includes(first) === true;
+  if (origin.asked !== next.asked || !origin.names.every(isNamed)) return "finish";
+  return origin.found !== undefined && origin.found === next.found ? "undo" : "ask";
+}
+
+export function undecidedError(out: string, jobId: string, state: "committed" | "decided"): FanfoldError {
+  const published =
+    state === "committed"
+      ? "after it had appended its rows"
+      : "before its plain files were added, but its other outputs have its rows";
+  const message = `The job ${jobId} stopped in ${out} ${published}. This run has the same inputs and parameters, but their data may have changed, so it adds nothing. If it has those rows again, add ${recoverWith(`undo=${jobId}`)}, which drops that job's plain files. If it has only other rows, add ${recoverWith(`finish=${jobId}`)}.`;
+  return new FanfoldError("OUTPUT_CONFLICT", message, { details: { path: out } });
 }
 
 /** Whether the job publishes nothing else, so that undoing this commit undoes the whole job. */

@@ -5,9 +5,9 @@
 
 import { isPortableName, isSwitchedOff } from "@fanfold/job";
 import { type ManifestHead, manifestName, type Note, pendingName, together } from "@fanfold/stores";
+import { marksIn } from "../folder-marks.js";
 import type { Condition, FoundManifest, OutputSite, Seen, SiteLock } from "../output-site.js";
 import type { PublishRequest } from "../publish-request.js";
-import { foldersWithoutKey } from "../short-manifest.js";
 
 export interface Holder {
   readonly jobId: string;
@@ -25,8 +25,8 @@ export interface CommitState extends Seen {
   /** Whether `pending` is that of another job, which still has its staging. */
   readonly isRivalStaged: boolean;
   readonly manifest: ManifestHead | undefined;
-  /** For a job with a key: its folders that lack it; undefined if `manifest` has just been replaced. */
-  readonly unkeyed: readonly string[] | undefined;
+  /** The marks that concern the job; undefined if `manifest` has just been replaced. */
+  readonly marks: Awaited<ReturnType<typeof marksIn>>;
   readonly lock: Held | undefined;
 }
 
@@ -60,9 +60,9 @@ export class CommitObserver {
     const rival = pending?.jobId ?? jobId;
     const isRivalStaged = rival !== jobId && isPortableName(rival) && (await site.staging.exists(rival));
     const [manifest, last] = [complete?.head, this.#last];
-    const known = manifest?.jobId === last?.manifest?.jobId ? last?.unkeyed : undefined;
-    const unkeyed = known ?? (this.#once && (await foldersWithoutKey(site.files, manifest, this.#once)));
-    this.#last = { atMs, found, isStaged, pending, isRivalStaged, manifest, unkeyed, lock };
+    const known = manifest?.jobId === last?.manifest?.jobId ? last?.marks : undefined;
+    const marks = known ?? (await marksIn(site.files, manifest, { once: this.#once }));
+    this.#last = { atMs, found, isStaged, pending, isRivalStaged, manifest, marks, lock };
     return this.#last;
   }
 
@@ -78,7 +78,7 @@ export class CommitObserver {
       const isSame = (part: Part): boolean =>
         identityOf(state, part) === identityOf(before!, part) ||
         (part === expected && (part === "isStaged" || (state[part]?.jobId ?? this.#jobId) === this.#jobId));
-      if (before && (!this.#once || state.unkeyed) && parts.every(isSame)) return state;
+      if (before && state.marks && parts.every(isSame)) return state;
     }
   }
 

@@ -13,7 +13,7 @@ import { includesJob, manifestName, type Note, pendingName, together } from "@fa
 import { lockName } from "../disk/earlier-output.js";
 import type { OutputSite } from "../output-site.js";
 import type { PublishRequest } from "../publish-request.js";
-import { fateOf, isOnlyOutput, isUpdating, lockStep } from "./commit-rules.js";
+import { fateOf, isOnlyOutput, isUpdating, lockStep, undecidedError } from "./commit-rules.js";
 import { CommitObserver, type CommitState, type Held, type Holder, lockHolder } from "./commit-state.js";
 import { decisionOf, forgetDecision, noteDecision } from "./decided-commit.js";
 import { isOwnerGone } from "./job-owner.js";
@@ -26,7 +26,7 @@ const silenceMaxMs = 60_000;
  * S3 allows 15 minutes.
  */
 const ageMaxMs = 20 * 60_000;
-const pollMs = 250;
+export const pollMs = 250;
 /** A delayed call of an earlier holder can stop a change, which is then repeated. */
 export const lockTriesMax = 5;
 
@@ -47,6 +47,14 @@ export function hasDeadOwner({ owner, note }: Held): boolean {
   return owner !== undefined && isOwnerGone({ text: owner, modifiedMs: note.modifiedMs });
 }
 
+/** Whether the holder of a lock, which has not changed for this long, counts as stopped. */
+export function hasStopped(held: Held, silentMs: number): boolean {
+  const { modifiedMs } = held.note;
+  return (
+    hasDeadOwner(held) || silentMs >= silenceMaxMs || (modifiedMs > 0 && Date.now() - modifiedMs > ageMaxMs)
+  );
+}
+
 export async function releaseLock(site: OutputSite, jobId: string): Promise<void> {
   const [atMs, held] = [Date.now(), await lockHolder(site)];
   const isHeld = async (): Promise<boolean> => (await lockHolder(site))?.jobId === jobId;
@@ -56,8 +64,6 @@ export async function releaseLock(site: OutputSite, jobId: string): Promise<void
 
 export class OutputLock {
   readonly observer: CommitObserver;
-  /** A job whose append this one has finished, and may be about to repeat. */
-  resembled: string | undefined;
   readonly #site: OutputSite;
   readonly #request: PublishRequest;
   readonly #jobId: string;
@@ -147,11 +153,10 @@ export class OutputLock {
 
   /** Waits a moment for another holder, or ends its commit. Returns the next holder's `after` if the lock may be taken from it. */
   async #outlast(held: Held, state: CommitState, silentMs: number): Promise<readonly string[] | undefined> {
-    const [site, { jobId, owner, note }] = [this.#site, held];
-    const { commitOther, failedJobs, force, mode, warn } = this.#request;
+    const [site, { jobId, owner }] = [this.#site, held];
+    const { basis, recover, commitOther, failedJobs, force, mode, warn } = this.#request;
     const isDead = hasDeadOwner(held);
-    const isOld = note.modifiedMs > 0 && Date.now() - note.modifiedMs > ageMaxMs;
-    if (!isDead && !isOld && silentMs < silenceMaxMs) {
+    if (!hasStopped(held, silentMs)) {
       const text = `job ${jobId} holds the lock on ${site.out}, but is not responding; this job takes over if that lasts for a minute`;
       if (silentMs === 2 * renewalMs) warn?.({ code: "WAITING", text });
       waits.set(this, { jobId: this.#jobId, out: site.out, heldBy: jobId });
@@ -164,11 +169,11 @@ export class OutputLock {
       });
     const decision = await decisionOf(site, jobId);
     const life = isDead ? "dead" : owner !== undefined || failedJobs?.includes(jobId) ? "lost" : "stalled";
-    const fate = fateOf({ decision, life }, this.#request);
-    if (fate !== "undo" && (await commitOther?.(decision!, isDead))) {
+    const fate = fateOf({ decision, life }, { origin: basis?.origin, recover });
+    const isCommitted = includesJob(state.manifest, jobId);
+    if (fate === "ask") throw undecidedError(site.out, jobId, isCommitted ? "committed" : "decided");
+    if (fate === "finish" && (await commitOther?.(decision!, isDead)))
       report("this job has finished its commit");
-      if (fate === "compare") this.resembled = jobId;
-    }
     if ((await lockHolder(site))?.jobId !== jobId) return undefined;
     // A cluster reports the success of a job that has got as far as removing its staging, so nobody runs that job again.
     const mayBeRepeated = owner !== undefined || (await this.#isStaged(jobId));

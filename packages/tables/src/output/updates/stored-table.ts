@@ -12,8 +12,7 @@ import { filesAt, manifestName } from "@fanfold/stores";
 import { planSplits } from "../../input/plan-splits.js";
 import type { PublishRequest } from "../publish-request.js";
 import { extensionOf } from "../published-names.js";
-import { filesOf } from "../short-manifest.js";
-import { tableOf } from "./table-change.js";
+import { filesOf, tableOf } from "../short-manifest.js";
 
 export type Update = Pick<PublishRequest, "out" | "jobId">;
 

@@ -1,9 +1,8 @@
 /** Decides which files of a table an update keeps, and what its manifest says afterwards. */
 
-import { createHash } from "node:crypto";
 import { posix } from "node:path";
 import { folderTimeKey, folderValues } from "@fanfold/formats";
-import { FanfoldError, loadConflictText, loadOutcome, type Warning, withFlags } from "@fanfold/job";
+import { FanfoldError, markConflict, type Warning, withFlags } from "@fanfold/job";
 import { skippedOutputName } from "@fanfold/records";
 import {
   DiskSort,
@@ -14,18 +13,18 @@ import {
   type ManifestHead,
   type ManifestPart,
   manifestName,
-  markOf,
   paced,
   pendingName,
   requestsAtATime,
 } from "@fanfold/stores";
 import { outputExists } from "../disk/output-target.js";
 import { checkOwner } from "../disk/own-output.js";
+import { dueFolders, withKey, withLoad } from "../folder-marks.js";
 import type { NewFiles, OutputSite } from "../output-site.js";
 import { manifestOf, type PublishRequest } from "../publish-request.js";
 import { extensionOf, hasJobId } from "../published-names.js";
-import { partsOf, withKey } from "../short-manifest.js";
-import { isHalfPublished, isOnlyOutput } from "./commit-rules.js";
+import { partsOf, tableOf } from "../short-manifest.js";
+import { fateOfAppend, isHalfPublished, isOnlyOutput, undecidedError } from "./commit-rules.js";
 import type { CommitState } from "./commit-state.js";
 import { surveyPartitions } from "./partition-survey.js";
 import { limitsLosses, outsideError, PartitionRows } from "./replaced-partitions.js";
@@ -49,8 +48,10 @@ export class TableChange {
    * describes them.
    */
   readonly #layouts = new Map<string, Set<string>>();
-  /** The id of an interrupted job that has already appended the same files as this one. */
-  repeated: string | undefined;
+  /** The id of an interrupted job whose files this one replaces, because it repeats that job. */
+  #repeated: string | undefined;
+  /** The subfolders that take the run's key or load. */
+  #due: readonly string[] = [];
   /** The number of earlier rows that are removed. */
   replacedRows = 0;
   #once: Manifest["once"];
@@ -69,23 +70,20 @@ export class TableChange {
     site: OutputSite,
     request: PublishRequest,
     files: NewFiles,
-    { manifest: base, pending }: Pick<CommitState, "manifest" | "pending">,
+    { manifest: base, pending, marks = {} }: Pick<CommitState, "manifest" | "pending" | "marks">,
     interrupted: readonly string[] = [],
   ): Promise<TableChange> {
     const isHalf = isHalfPublished({ manifest: base, pending });
     if (isHalf && !request.force) throw outputExists(site.out);
     checkOwner(site.out, request.owner, isHalf ? pending : base);
     if (request.isWhole && !request.force && base !== undefined) throw outputExists(site.out);
-    const load = request.basis?.load;
-    if (load !== undefined && loadOutcome(load, markOf(base, request.jobName)) !== "commit")
-      throw new FanfoldError("OUTPUT_CONFLICT", loadConflictText(site.out), { details: { path: site.out } });
-    if (load !== undefined) warnOfOtherOutputs(request, base);
+    const { due, conflict } = dueFolders(marks, request);
+    if (conflict !== undefined) throw markConflict(...conflict);
     const change = new TableChange(site, request, files, base);
+    change.#due = due;
     await change.#seeNewFiles();
     await change.#checkOwnNames();
-    const mayRepeat = request.mode === "append" && (load ?? request.once) === undefined && !request.isWhole;
-    if (mayRepeat && base?.mode === "append" && interrupted.includes(base.jobId))
-      await change.#compareWith(base.jobId);
+    if (base !== undefined && interrupted.includes(base.jobId)) change.#settle(base);
     await change.#seeOldFiles();
     if (change.replacedRows > 0 && limitsLosses(request)) await change.#checkLosses();
     return change;
@@ -105,17 +103,16 @@ export class TableChange {
 
   /** The manifest after the update. Its totals cover the whole table. */
   get manifest(): Manifest {
-    const { jobName, basis, once: run, isWhole } = this.#request;
-    const kept = isWhole || this.#once === undefined ? {} : { once: this.#once };
-    const keys = run ? { once: withKey(kept.once, run) } : kept;
+    const { basis, isWhole } = this.#request;
+    const keys = withKey(isWhole ? undefined : this.#once, this.#request, this.#due);
     // Without tables beside it, an output that is replaced as a whole is like one that was written at once.
     const isFresh = isWhole === true && this.#request.tableFolders === undefined;
     const base = isFresh ? undefined : this.#base;
-    const loads = basis?.load === undefined ? base?.loads : { ...base?.loads, [jobName]: basis.load.to };
-    const loaded =
-      basis?.load === undefined
-        ? base?.loaded
-        : { ...base?.loaded, [jobName]: plainOutputsOf(this.#request) };
+    const loads = withLoad(base ?? {}, this.#request, this.#due, plainOutputsOf(this.#request));
+    const origin = basis?.origin && {
+      ...basis.origin,
+      names: basis.origin.names?.map((names) => names.slice(0, 1)) ?? [],
+    };
     // The marks precede the list of files, because only that part of a large manifest is read for them.
     const {
       files: none,
@@ -125,8 +122,8 @@ export class TableChange {
     } = manifestOf({ ...this.#request, ...(isFresh && { mode: undefined }) });
     const own = {
       ...start,
-      ...(loads && { loads }),
-      ...(loaded && { loaded }),
+      ...loads,
+      ...(origin && { origin }),
       files: none,
       counters: counted,
       totals: summed,
@@ -229,7 +226,7 @@ export class TableChange {
   }
 
   #isReplaced({ name, jobId, records }: ManifestFile): boolean {
-    if (this.#request.isWhole || (jobId !== undefined && jobId === this.repeated)) return true;
+    if (this.#request.isWhole || (jobId !== undefined && jobId === this.#repeated)) return true;
     // A file without rows outside the partition folders is only a placeholder for an empty table, so new
     // files replace it.
     if (records === 0 && !isValueFolder(name) && this.#layouts.has(tableOf(name))) return true;
@@ -346,23 +343,17 @@ export class TableChange {
     this.#totals.bytes += sign * bytes;
   }
 
-  /**
-   * Checks whether this job repeats an interrupted append, and if so makes its files replace those of that
-   * job. The user cannot know whether the interrupted job committed, so a job with the same files counts as a
-   * retry.
-   */
-  async #compareWith(jobId: string): Promise<void> {
-    if ((await contentOf(this.#oldFiles(), jobId)) !== (await contentOf(this.added(), this.#request.jobId))) {
-      this.warnings.push({
-        code: "COMMIT_REPORT",
-        text: `job ${jobId} had appended its files before it stopped; those of this job differ, and are appended too`,
-      });
-      return;
-    }
-    this.repeated = jobId;
+  /** Decides about the files of an append that stopped after its commit, which its user cannot know of. */
+  #settle({ jobId, mode, origin }: ManifestHead): void {
+    const { basis, recover, isWhole } = this.#request;
+    if (mode !== "append" || basis?.origin === undefined || isWhole) return;
+    const fate = fateOfAppend({ jobId, origin }, { origin: basis.origin, recover });
+    if (fate === "ask") throw undecidedError(this.#site.out, jobId, "committed");
+    if (fate === "finish") return;
+    this.#repeated = jobId;
     this.warnings.push({
       code: "COMMIT_REPORT",
-      text: `job ${jobId} had appended the same files before it stopped, so they are not appended twice${isOnlyOutput(this.#request) ? "" : "; Delta tables and sinks have got the rows of both runs"}`,
+      text: `job ${jobId} had appended its files before it stopped, and those of this job replace them${isOnlyOutput(this.#request) ? "" : "; Delta tables and sinks have got the rows of both runs"}`,
     });
   }
 }
@@ -370,26 +361,6 @@ export class TableChange {
 function nameTaken(out: string, name: string): FanfoldError {
   const message = withFlags`${out} already has the file ${name}, and --mode append replaces no file. Give the new file another name.`;
   return new FanfoldError("OUTPUT_EXISTS", message, { details: { path: out } });
-}
-
-/** Returns a digest of a job's files that ignores their order and their task numbers. */
-async function contentOf(files: AsyncIterable<ManifestFile>, jobId: string): Promise<bigint> {
-  let sum = 0n;
-  for await (const { name, sha256, jobId: writer } of files)
-    if (writer === jobId)
-      sum += BigInt(
-        `0x${createHash("sha256")
-          .update(`${posix.dirname(name)}/${sha256}`)
-          .digest("hex")}`,
-      );
-  return sum;
-}
-
-/** Returns the output that a file belongs to: its top folder, or else the first word of its name. */
-export function tableOf(name: string): string {
-  const [first = "", ...others] = name.split("/");
-  if (others.length > 0) return isValueFolder(first) ? "part" : first;
-  return first.split("-")[0]!;
 }
 
 function layoutOf(name: string): string {
@@ -415,17 +386,4 @@ function comparable(text: string | null): unknown {
 
 function plainOutputsOf({ outputNames = [], tables = [] }: PublishRequest): readonly string[] {
   return outputNames.filter((name) => !tables.some((table) => table.name === name));
-}
-
-/** All plain outputs of a job share one mark, so one that misses a load cannot catch up. */
-function warnOfOtherOutputs(request: PublishRequest, base: ManifestHead | undefined): void {
-  const { jobName, warn } = request;
-  if (markOf(base, jobName) === 0) return;
-  const [before, now] = [base?.loaded?.[jobName] ?? [], plainOutputsOf(request)];
-  const advice = "To load all files into it, use a job with another name.";
-  for (const name of now.filter((each) => !before.includes(each)))
-    warn?.({
-      code: "OUTPUT_INCOMPLETE",
-      text: `The output "${name}" was not in the previous run of ${jobName}, so it lacks the rows of files that were loaded without it. ${advice}`,
-    });
 }

@@ -6,7 +6,7 @@
  * it exists, readers use it to leave out the files that are not part of the table, and a worker that finds
  * the update interrupted knows what to remove (`pending-update.ts`). Every step is idempotent.
  */
-import { FanfoldError, loadOutcome } from "@fanfold/job";
+import { FanfoldError } from "@fanfold/job";
 import {
   DiskSort,
   includesJob,
@@ -14,10 +14,10 @@ import {
   type ManifestPart,
   manifestName,
   manifestText,
-  markOf,
   pendingName,
   together,
 } from "@fanfold/stores";
+import { dueFolders, foldersOf } from "../folder-marks.js";
 import type { NewFiles, OutputSite } from "../output-site.js";
 import { type AfterStep, manifestOf, type PublishRequest } from "../publish-request.js";
 import { partsOf, type ShortManifest, shortManifest } from "../short-manifest.js";
@@ -111,15 +111,16 @@ export class TableUpdate {
     return isHarmless(state) ? state : Promise.reject(error);
   }
 
-  /** Returns the request and the files without the outputs that have the run's key, which it reports. */
-  #lackedBy({ unkeyed = [] }: CommitState): [PublishRequest, NewFiles] {
-    const { once, outputNames, tableFolders = [], onAlreadyLoaded } = this.#request;
-    const done = once?.folders?.filter((name) => !unkeyed.includes(name)) ?? [];
+  /** Returns the request and the files without the outputs that already have the run's key or files, which it reports. */
+  #lackedBy({ marks = {} }: CommitState): [PublishRequest, NewFiles] {
+    const { outputNames, tableFolders = [], onAlreadyLoaded } = this.#request;
+    const { due } = dueFolders(marks, this.#request);
+    const done = foldersOf(this.#request).filter((name) => name !== "" && !due.includes(name));
     if (done.length === 0) return [this.#request, this.#new];
     for (const name of done) onAlreadyLoaded?.(name);
     const open = outputNames?.filter((name) => !done.includes(name));
     return [
-      { ...this.#request, once: { ...once!, folders: unkeyed }, outputNames: open },
+      { ...this.#request, outputNames: open },
       filesOutside(this.#all, [...tableFolders, ...done.map((name) => `${name}/`)]),
     ];
   }
@@ -164,17 +165,8 @@ export class TableUpdate {
 
   async #write(locked: CommitState, replaced: DiskSort<boolean>): Promise<CommitState> {
     const [site, observer, { jobId, warn }] = [this.#site, this.#observer, this.#request];
-    const { resembled } = this.#lock;
     const [request, files] = this.#lackedBy(locked);
-    const change = await TableChange.of(site, request, files, locked, [
-      ...locked.lock!.after,
-      ...(resembled === undefined ? [] : [resembled]),
-    ]);
-    if (resembled !== undefined && change.repeated !== resembled)
-      change.warnings.push({
-        code: "INPUT_REPEATED",
-        text: `job ${resembled} had the same inputs and parameters as this one, and its rows are in ${site.out} too; if this run repeats it, delete one of them`,
-      });
+    const change = await TableChange.of(site, request, files, locked, locked.lock!.after);
     const isCurrent = (now: CommitState): boolean => now.manifest?.jobId === locked.manifest?.jobId;
     const isTurn = (now: CommitState): boolean => isCurrent(now) && mayAnnounce(now, jobId);
     const isOpen = (now: CommitState): boolean => isCurrent(now) && now.isStaged && isUpdating(now, jobId);
@@ -213,12 +205,11 @@ export class TableUpdate {
   }
 
   /** Whether the output has the job's rows, or those that another run has made of the same new files or for the same key. */
-  #isDone({ manifest, unkeyed }: CommitState): boolean {
-    const { jobId, jobName, basis } = this.#request;
+  #isDone({ manifest, marks }: CommitState): boolean {
+    const request = this.#request;
     return (
-      includesJob(manifest, jobId) ||
-      unkeyed?.length === 0 ||
-      (basis?.load !== undefined && loadOutcome(basis.load, markOf(manifest, jobName)) === "skip")
+      includesJob(manifest, request.jobId) ||
+      (marks !== undefined && dueFolders(marks, request).due.length === 0)
     );
   }
 
@@ -241,7 +232,7 @@ export class TableUpdate {
   }
 }
 
-/** Leaves out the files of Delta tables in the same output, and of outputs that have the run's key. */
+/** Leaves out the files of Delta tables in the same output, and of outputs that already have the run's rows. */
 function filesOutside(all: NewFiles, folders: readonly string[] = []): NewFiles {
   const isPlain = (name: string): boolean => !folders.some((folder) => name.startsWith(folder));
   return {
