@@ -33,11 +33,11 @@ export function identityOf(
   given: Given,
 ): Pick<OutputOptions, "once" | "partition" | "maxDeleted" | "recover" | "loading"> {
   const { loading } = given;
-  const folders = foldersOf(code);
+  const folders = fileOutputsOf(code).some(({ name }) => name === "part") ? [""] : foldersOf(code);
   const limit = {
     ...limitOf(given),
     ...recoveryOf(given),
-    ...(loading && { loading: { ...loading, folders: folders.length > 0 ? folders : [""] } }),
+    ...(loading && folders.length > 0 && { loading: { ...loading, folders } }),
   };
   if (given.once === undefined && given.partition === undefined) return limit;
   const flag = given.once === undefined ? withFlags`--partition` : withFlags`--once`;

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { checkDestination, checkStoppedJob, type PublishRequest, publish } from "../../src/index.js";
 import { finishCommittedJob } from "../../src/output/updates/stopped-job.js";
 import { nightlyJob, rowsIn } from "../table-updates.js";
-import { crashAt, deadOwner, entriesOf, places, siteWith } from "./places.js";
+import { deadOwner, entriesOf, places, siteWith } from "./places.js";
 
 const origin = { asked: "inbox", names: [["inbox"]], found: "tue" };
 const appendOf = (other: object) =>
@@ -19,7 +19,7 @@ describe.each(places)("a killed job %s", (_, newOut) => {
     await publish(await nightlyJob(out, ["mon a"]));
     const job = await nightlyJob(out, [options.mode === "append" ? "tue b" : "mon b"], options);
     await (await siteWith(out)).staging.setOwner(job.jobId, owner);
-    await expect(publish(job, crashAt(step))).rejects.toThrow("crashed");
+    await new Promise((reached) => void publish(job, (each) => each === step && new Promise(reached)));
     await checkDestination(out, { force: false, mode: "append" });
     return job;
   }
