@@ -195,7 +195,7 @@ describe.skipIf(!hasPython(["deltalake", "pyarrow"], "loads into Delta tables") 
       await held.finished;
       lake.arrive([event(4)]);
       const { stdout, stderr } = await lake.load("--json");
-      expect(stderr).toMatch(/lake\/history and \S+lake lacks files/);
+      expect(stderr).toMatch(/lake\/history and \S+lake\/erasures lacks files/);
       expect(JSON.parse(stdout)).toMatchObject({ recordsIn: 1, newFiles: { loaded: 1, waiting: 0 } });
       await lake.expectEachOnce();
       const log = join(lake.out, "issues/_delta_log");

@@ -90,7 +90,7 @@ describe("newFiles()", () => {
     project.put("1.jsonl", [22]);
     expect(warningsOf(await project.run({ recover: "ignore" }))).toMatch(/other paths.*rotated\.jsonl/);
     appendFileSync(join(project.input, "rotated.jsonl"), "3\n");
-    await expectFailure(project.run(), "INPUT_CHANGED", /have changed[^.]*rotated\.jsonl\. /);
+    await expectFailure(project.run(), "INPUT_CHANGED", /have changed.*rotated\.jsonl/);
     expect(project.lines("a")).toEqual(["1"]);
   });
 
