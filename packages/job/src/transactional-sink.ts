@@ -115,6 +115,8 @@ export interface SinkExtension {
   readonly replacesAll?: boolean;
   /** Set if the sink honours `once` and `partition`. Those of earlier releases ignore them. */
   readonly knowsRuns?: true;
+  /** Set if the rows commit in several transactions, so that no key can commit with them. */
+  readonly commitsInBatches?: boolean;
   /** Set if a sync deletes nothing after a skipped record by default. In stored code of 0.10.0, only a skipped file has that effect. */
   readonly keepsSkipped?: true;
   /** Runs in place of `check`. @throws also if the job loads new files, and the sink could not take each exactly once */

@@ -128,13 +128,8 @@ export class Monitor implements CoordinatorWatcher {
         jobs: () => this.#jobs(),
         job: (jobId) => inside.describeJob(jobId),
         schedules: (name) => inside.describeSchedules(name),
-        changeSchedule: async (name, action, caller, backfill) =>
-          (
-            await inside.schedules(
-              { type: "changeSchedule", name, action, ...(backfill && { backfill }) },
-              caller,
-            )
-          )[0],
+        changeSchedule: async (name, action, caller, run) =>
+          (await inside.schedules({ type: "changeSchedule", name, action, ...run }, caller))[0],
         record: (jobId) => inside.table().job(jobId),
         workers: () => this.#workers.views(inside.describeWorkers(), Date.now()),
         replica: () => this.#samples.view(inside.describeCluster(), inside.id),

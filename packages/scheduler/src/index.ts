@@ -57,6 +57,8 @@ export {
 export { type CheckResult, checkResults } from "./table/check-results.js";
 export type { Command, JobChange, ManifestSummary, PublishedFile } from "./table/command.js";
 export {
+  appends,
+  catchesUp,
   mayUndo,
   needsEachRun,
   openDueTimes,
@@ -95,14 +97,12 @@ export { partitionCountOf, partitionsFor } from "./table/partition-count.js";
 export { encodePartitionSizes, partitionsPerGroup, reportedSizes } from "./table/partition-sizes.js";
 export { ranMetric, reusedMetric, reuseOf, type TaskReuse, taskReuse } from "./table/reuse-metrics.js";
 export type { Member, Roster } from "./table/roster.js";
+export type { NextTiming, ScheduleChange, Timing } from "./table/schedule-change.js";
 export {
   type DueRun,
-  type NextTiming,
   type Schedule,
-  type ScheduleChange,
   scheduleRefusal,
   scheduleStateOf,
-  type Timing,
   unknownSchedule,
   withRecord,
 } from "./table/schedule-list.js";

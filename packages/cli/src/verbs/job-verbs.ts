@@ -46,11 +46,14 @@ const scheduleSummaries: Readonly<Record<ScheduleAction, string>> = {
 const backfillOptions = [
   option("--from <date>", "backfill: run each due time or period from this one on, e.g. 2027-03-01"),
   option("--to <date>", "last day or period of the backfill, which is included"),
-  flag("--yes", "backfill even if that adds rows again, or replaces a whole output with an old day"),
+  flag("--yes", "run even if that adds rows again, or replaces a whole output with an old day"),
 ];
 const replaceNewer = (): Option =>
   flag("--yes", "run it even if that replaces the result of a later job or day");
-const catchUp = (): Option => option("--catch-up", "make up every missed due time, not only the latest");
+const catchUp = (): Option[] => [
+  option("--catch-up", "make up every missed due time (default if each has its own rows)"),
+  option("--no-catch-up", "make up only the latest missed due time"),
+];
 const retryFor = (): Option =>
   option("--retry-for <time>", "try a failed run again for this long, e.g. 6h", (text) =>
     parseDuration(text, 0),
@@ -77,8 +80,7 @@ const scheduleVerbs: readonly Verb[] = [
       option("--cron <times>", 'run at these times, e.g. "30 2 * * *"'),
       option("--time-zone <zone>", "time zone of --cron, e.g. Europe/Berlin"),
       option("--after <name>", "run after each success of that schedule"),
-      catchUp(),
-      option("--no-catch-up", "make up only the latest missed due time"),
+      ...catchUp(),
       retryFor(),
       secretOption(),
     ],
@@ -143,7 +145,7 @@ export const jobVerbs: readonly Verb[] = [
         "make each run one for the last complete period, and publish that once",
       ).choices(["hour", "day", "month"]),
       option("--wait-for <name>", "a run is late until its folder has this file, e.g. _SUCCESS"),
-      catchUp(),
+      ...catchUp(),
       retryFor(),
     ],
     examples: [

@@ -1,19 +1,12 @@
 /** Finds the due times of a backfill, leaves out those that are loaded, and refuses one that is probably a mistake. */
 import { FanfoldError } from "@fanfold/job";
 import type { BackfillDays } from "@fanfold/protocol";
-import {
-  type JobTable,
-  outcomeAt,
-  outputEffectsOf,
-  queuedDueTimesMax,
-  type Schedule,
-  withRecord,
-} from "@fanfold/scheduler";
+import { appends, type JobTable, outcomeAt, queuedDueTimesMax, type Schedule } from "@fanfold/scheduler";
 import { dueTimesOf } from "./due-calendar.js";
 import { type DueTimes, dayMs } from "./due-times.js";
 import { laterThanBackfill, needsConfirmation, overwriteBetweenRuns, usesDueTime } from "./newer-results.js";
 import { Periods } from "./periods.js";
-import { dueTimeParam, paramsOf } from "./run-params.js";
+import { doublingOf, isFinal, onceOf, recordedAs } from "./run-keys.js";
 
 const usage = (message: string): FanfoldError => new FanfoldError("USAGE", message);
 
@@ -27,32 +20,57 @@ export function backfillTimes(
   const times = dueTimesOf(schedule, table);
   if (times === undefined)
     throw usage(`${schedule.name} follows a schedule that is deleted, so it has no due times.`);
-  const [all, { from, to }] = [(times.periods ? periodsIn : timesIn)(days, times, nowMs), days];
-  if (all.length === 0) throw usage(`${schedule.name} has not been due from ${from} to ${to}.`);
+  const [{ name, spec }, { from, to, isConfirmed }] = [schedule, days];
+  const all = times.periods
+    ? periodsIn(days, times, nowMs)
+    : timesIn(days, times, nowMs).map((ms) => recordedAs(schedule, ms, times));
+  if (all.length === 0) throw usage(`${name} has not been due from ${from} to ${to}.`);
   if (all.length > queuedDueTimesMax) {
-    const message = `A backfill can have ${queuedDueTimesMax} runs, and ${schedule.name} was due more often from ${from} to ${to}. Ask for fewer days.`;
+    const message = `A backfill can have ${queuedDueTimesMax} runs, and ${name} was due more often from ${from} to ${to}. Ask for fewer days.`;
     throw new FanfoldError("LIMIT_EXCEEDED", message);
   }
-  if (days.isConfirmed) return { dueTimes: all, leftOut: 0 };
-  // A due time that has only probably run is not left out, but refused below.
-  const done = new Set(
-    times.periods
-      ? all.filter((dueMs) => isDone(schedule, dueMs))
-      : addedTimes(schedule, all, times, table).filter((dueMs) => isDone(schedule, dueMs)),
-  );
-  if (times.periods && done.size === all.length)
-    throw usage(
-      `${schedule.name} has every period from ${from} to ${to}. To run them again, add --yes${schedule.spec.options.once ? "; only an output that has lost their keys then takes rows" : ""}.`,
-    );
-  const dueTimes = done.size === all.length ? all : all.filter((dueMs) => !done.has(dueMs));
-  for (const each of [schedule, ...table.schedules.allAfter(schedule.name)]) {
+  const isLeftOut = isConfirmed ? isFinal : times.periods || appends(spec) ? isDone : () => false;
+  const dueTimes = all.filter((dueMs) => !isLeftOut(schedule, dueMs));
+  if (dueTimes.length === 0) {
+    const has = `${name} has every ${times.periods ? "period" : "due time"} from ${from} to ${to}`;
+    if (isConfirmed)
+      throw usage(
+        `${has}, from runs without keys. To add such rows again, submit the job without a schedule.`,
+      );
+    const effect = onceOf(spec)
+      ? ", and only an output that lacks their keys would take rows"
+      : appends(spec)
+        ? ", so it would add their rows again"
+        : "";
+    throw needsConfirmation(has + effect, "run them");
+  }
+  const chosen = { dueTimes, leftOut: all.length - dueTimes.length };
+  if (isConfirmed) return chosen;
+  for (const each of [schedule, ...table.schedules.allAfter(name)]) {
     // A follower that ignores its due time does what it does after any other run.
     if (each !== schedule && !usesDueTime(each.spec)) continue;
     const harm = harmOf(each, dueTimes, times, table, nowMs);
-    const who = each === schedule ? each.name : `${each.name}, which follows ${each.after},`;
+    const who = each === schedule ? name : `${each.name}, which follows ${each.after},`;
     if (harm !== undefined) throw needsConfirmation(`${who} ${harm}`, "run the backfill");
   }
-  return { dueTimes, leftOut: all.length - dueTimes.length };
+  const day = appends(spec) ? dayOfOtherTimes(schedule, days, new Set(all), times) : undefined;
+  if (day === undefined) return chosen;
+  const harm = `${name} adds rows, and has run at other times on ${day}, so it could add them again`;
+  throw needsConfirmation(harm, "run the backfill");
+}
+
+/** Returns a day with a published run that none of the present due times stands for. */
+function dayOfOtherTimes(
+  schedule: Schedule,
+  { from, to }: BackfillDays,
+  present: ReadonlySet<number>,
+  times: DueTimes,
+): string | undefined {
+  return schedule.outcomes
+    ?.filter(({ hasPublished, dueMs }) => hasPublished && !present.has(dueMs))
+    .filter(({ key, dueMs }) => key !== undefined || !present.has(recordedAs(schedule, dueMs, times)))
+    .map(({ dueMs }) => times.dayOf(dueMs))
+    .find((day) => day >= from && day <= to);
 }
 
 function timesIn({ from, to }: BackfillDays, times: DueTimes, nowMs: number): number[] {
@@ -94,24 +112,6 @@ function isDone(schedule: Schedule, dueMs: number): boolean {
   return ["succeeded", "running"].includes(outcomeAt(schedule, dueMs)?.state ?? "");
 }
 
-/** Whether the regular run of a due time would only repeat rows, because they were loaded by hand or before the times changed. */
-export function isPublished(schedule: Schedule, dueMs: number, times: DueTimes): boolean {
-  if (times.periods) return outcomeAt(schedule, dueMs)?.state === "succeeded";
-  if (!outputEffectsOf(schedule.spec).includes("adds") || !(dueTimeParam in paramsOf(schedule.spec)))
-    return false;
-  const day = times.dayOf(dueMs);
-  const isOnDay = (ms: number | null): boolean => ms !== null && times.dayOf(ms) === day;
-  const others = (schedule.outcomes ?? []).filter(
-    (each) => Math.abs(each.dueMs - dueMs) < 2 * dayMs && !each.isByHand && isOnDay(each.dueMs),
-  );
-  // Only a schedule with one run a day, before and after the change, says what its runs stand for.
-  const isDaily =
-    others.length === 1 && times.next(times.startOf(day) - 1) === dueMs && !isOnDay(times.next(dueMs));
-  // The job may take its day in UTC, so the two runs must be on one day there too.
-  const isSameDay = isDaily && Math.floor(others[0]!.dueMs / dayMs) === Math.floor(dueMs / dayMs);
-  return (isSameDay ? others[0] : outcomeAt(schedule, dueMs))?.hasPublished === true;
-}
-
 function isDate(text: string): boolean {
   const ms = /^(19[7-9]|[2-9]\d\d)\d-\d\d-\d\d$/.test(text) ? Date.parse(text) : Number.NaN;
   return ms > dayMs && new Date(ms).toISOString().startsWith(text);
@@ -130,42 +130,6 @@ function harmOf(
   const laterMs = overwrite === undefined ? undefined : laterThanBackfill(schedule, dueTimes, table, nowMs);
   if (laterMs !== undefined)
     return `${overwrite}, so an old run could undo the changes of ${times.nameOfRun(laterMs)}`;
-  const again = addedTimes(schedule, dueTimes, times, table);
-  if (again.length > 0) {
-    const others = again.length === 1 ? "" : ` and ${again.length - 1} more of these due times`;
-    return `adds rows, and has already run for ${times.dayOf(again[0]!)}${others}, so it would add them again`;
-  }
-  const { unrecordedUntilMs = 0 } = withRecord(schedule);
-  return outputEffectsOf(schedule.spec).includes("adds") && dueTimes[0]! <= unrecordedUntilMs
-    ? `adds rows, and the cluster does not know which due times up to ${times.dayOf(unrecordedUntilMs)} have run, so it could add them again`
-    : undefined;
-}
-
-/** Returns the due times whose rows the schedule has added, or may have. */
-function addedTimes(
-  schedule: Schedule,
-  dueTimes: readonly number[],
-  times: DueTimes,
-  table: JobTable,
-): number[] {
-  if (!outputEffectsOf(schedule.spec).includes("adds")) return [];
-  const { outcomes = [] } = schedule;
-  // A run that was started by hand has a due time of its own, but probably the same rows as that of its day.
-  const byHand = new Set(
-    [...table.jobs()].flatMap(({ spec, committedMs, isFinished }) => {
-      const { name, dueMs = 0 } = spec.schedule ?? {};
-      const isOther = name === schedule.name && outcomeAt(schedule, dueMs) === undefined;
-      return isOther && (committedMs !== null || !isFinished) ? times.dayOf(dueMs) : [];
-    }),
-  );
-  const hasRun = new Set(
-    outcomes.flatMap(({ dueMs, hasPublished, state }) => (hasPublished || state === "running" ? dueMs : [])),
-  );
-  // So has a run from before a change of the times. Its job may have taken the day in UTC, or in the schedule's zone.
-  const former = [...hasRun].filter((dueMs) => times.next(dueMs - 1) !== dueMs);
-  const days = new Set([...byHand, ...former.map((dueMs) => times.dayOf(dueMs))]);
-  const utcDays = new Set(former.map((dueMs) => Math.floor(dueMs / dayMs)));
-  return dueTimes.filter(
-    (dueMs) => hasRun.has(dueMs) || days.has(times.dayOf(dueMs)) || utcDays.has(Math.floor(dueMs / dayMs)),
-  );
+  const recorded = appends(schedule.spec) ? dueTimes.map((ms) => recordedAs(schedule, ms, times)) : dueTimes;
+  return recorded.map((dueMs) => doublingOf(schedule, dueMs, times)).find(Boolean);
 }

@@ -6,10 +6,21 @@ import { Periods } from "./periods.js";
 
 export const dayMs: number = 24 * 3_600_000;
 
+/** The time that the run of an appending schedule stands for. */
+export interface Span {
+  readonly key: string;
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+/** An expression is judged by its first due times after a fixed date, so that it implies the same period in every year. */
+const sample = { fromMs: Date.UTC(2001, 0, 1), count: 12 } as const;
+
 export class DueTimes {
   readonly periods: Periods | undefined;
   readonly #cron: Cron;
   readonly #days: Intl.DateTimeFormat;
+  #implied: { readonly periods: Periods | undefined } | undefined;
 
   /** @throws `USAGE` for an invalid expression or time zone */
   constructor({ cron, timeZone }: { readonly cron: string; readonly timeZone: string }, period?: PeriodUnit) {
@@ -51,6 +62,29 @@ export class DueTimes {
     if (nextMs === null || periods === undefined) return nextMs;
     const own = periods.at(nextMs);
     return cronAfter(periods.startOf(own) - 1) === nextMs ? nextMs : cronAfter(periods.endOf(own) - 1);
+  }
+
+  /** The longest periods in which the expression is due at most once: days for `30 2 * * *`, and none for every five minutes. */
+  get implied(): Periods | undefined {
+    if (this.#implied === undefined) {
+      const times = this.between(sample.fromMs, Number.POSITIVE_INFINITY, sample.count);
+      const all = (["month", "day", "hour"] as const).map((unit) => new Periods(unit, this));
+      const periods = all.find((each) => new Set(times.map((ms) => each.at(ms))).size === times.length);
+      this.#implied = { periods };
+    }
+    return this.#implied.periods;
+  }
+
+  /** Returns the implied period of a time, or else just that time. Its key differs from that of `--period`, whose run comes a period later. */
+  spanOf(ms: number): Span {
+    const instant = { key: `due ${new Date(ms).toISOString()}`, startMs: ms, endMs: ms + 1 };
+    const { implied } = this;
+    if (implied === undefined) return instant;
+    const own = implied.at(ms);
+    const startMs = implied.startOf(own);
+    // A change of the clocks can put a second due time into a period. It must not count as a repeat.
+    if ((this.next(startMs - 1) ?? ms) < ms && this.next(ms - 1) === ms) return instant;
+    return { key: `due ${implied.nameOf(own)}`, startMs, endMs: implied.endOf(own) };
   }
 
   /** Returns what the run of a due time is recorded under: its period, or else that time. */
@@ -109,7 +143,7 @@ export class DueTimes {
   }
 
   /**
-   * Returns the latest due time from `dueMs` up to `nowMs`. It bisects, because an outage may have passed millions of
+   * Returns the latest due time up to `nowMs`, or `dueMs` if none is later. It bisects, because an outage may have passed millions of
    * them.
    */
   latest(dueMs: number, nowMs: number): number {

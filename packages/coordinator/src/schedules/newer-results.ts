@@ -32,10 +32,18 @@ export function usesDueTime(spec: JobSpec): boolean {
 
 /** Says how a run of this schedule undoes its other runs, if it does. */
 export function overwriteBetweenRuns(spec: JobSpec): string | undefined {
-  const { partition, period, dependsOnOrder } = spec.options;
+  const { partition, period } = spec.options;
   if (outputEffectsOf(spec).includes("replacesAll")) return "replaces a whole output in each run";
   if (partition !== undefined && period === undefined) return "replaces the same partition in each run";
-  return dependsOnOrder && "changes rows by key without the option newer";
+  return overwriteByKey(spec);
+}
+
+/** Only the schedules of 0.10.0 and later have `dependsOnOrder`. */
+function overwriteByKey({ options: { dependsOnOrder, tables = [] } }: JobSpec): string | undefined {
+  const upserts = tables.flatMap(({ writer }) => ("table" in writer && writer.table?.upsert) || []);
+  return dependsOnOrder || upserts.some(({ newer }) => newer === undefined)
+    ? "changes rows by key without the option newer"
+    : undefined;
 }
 
 /** Whether the run of a due time would undo that of a later one. */
@@ -155,7 +163,7 @@ function laterJobs({ spec, jobId }: Rerun, table: JobTable): JobRecord[] {
 
 /** Says how a job undoes another one with the same output, if it does. */
 function overwriteOf(spec: JobSpec, other: JobSpec): string | undefined {
-  const { force, partition, dependsOnOrder, outputEffects, tables = [] } = spec.options;
+  const { force, partition, outputEffects } = spec.options;
   if (outputEffects?.includes("replacesAll") ?? force) return "replaces a whole output";
   if (partition !== undefined) {
     const isShared = Object.entries(other.options.partition ?? {}).every(
@@ -163,10 +171,7 @@ function overwriteOf(spec: JobSpec, other: JobSpec): string | undefined {
     );
     return isShared ? "replaces its partition" : undefined;
   }
-  const upserts = tables.flatMap(({ writer }) => ("table" in writer && writer.table?.upsert) || []);
-  return dependsOnOrder || upserts.some(({ newer }) => newer === undefined)
-    ? "changes rows by key without the option newer"
-    : undefined;
+  return overwriteByKey(spec);
 }
 
 function isSameWork(spec: JobSpec, other: JobSpec): boolean {

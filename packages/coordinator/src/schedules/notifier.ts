@@ -108,7 +108,7 @@ export class Notifier {
   #daysOf({ schedule: name = "", jobId = "" }: Notice): NoticeDays | undefined {
     const { table } = this.#with.log;
     const schedule = table.schedules.get(name);
-    const times = schedule && needsEachRun(schedule.spec) ? dueTimesOf(schedule, table) : undefined;
+    const times = schedule && needsEachRun(schedule) ? dueTimesOf(schedule, table) : undefined;
     if (times === undefined) return undefined;
     const dueMs = table.job(jobId)?.spec.schedule?.dueMs;
     const open = new Set(openDueTimes(schedule!).map((each) => times.nameOfRun(each)));

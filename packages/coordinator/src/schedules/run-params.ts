@@ -1,8 +1,9 @@
-/** Gives a run its due time or its period. */
+/** Gives a run its due time or its period, and its key. */
 import { FanfoldError } from "@fanfold/job";
 import { decodeValue, encodeValue } from "@fanfold/records";
-import type { JobSpec, Schedule } from "@fanfold/scheduler";
+import { type JobSpec, outcomeAt, type Schedule } from "@fanfold/scheduler";
 import type { DueTimes } from "./due-times.js";
+import { onceOf } from "./run-keys.js";
 
 /** The parameter that holds a run's due time. The leader replaces it if the schedule's job has it. */
 export const dueTimeParam = "dueTime";
@@ -14,9 +15,10 @@ export function paramsOfRun(dueMs: number, times?: DueTimes): Record<string, str
 }
 
 /** @throws `USAGE` if the schedule follows one with other periods */
-export function specOfRun({ name, spec }: Schedule, dueMs: number, times: DueTimes | undefined): JobSpec {
-  const [params, { period: unit, once, partition }] = [paramsOf(spec), spec.options];
-  if (unit !== undefined && unit !== times?.periods?.unit)
+export function specOfRun(schedule: Schedule, dueMs: number, times: DueTimes): JobSpec {
+  const { name, spec } = schedule;
+  const [params, once, { period: unit, partition }] = [paramsOf(spec), onceOf(spec), spec.options];
+  if (unit !== undefined && unit !== times.periods?.unit)
     throw new FanfoldError(
       "USAGE",
       `${name} has --period ${unit}, but the schedule that it follows has not.`,
@@ -24,20 +26,20 @@ export function specOfRun({ name, spec }: Schedule, dueMs: number, times: DueTim
   const own = Object.entries(paramsOfRun(dueMs, times)).filter(([key]) =>
     key === dueTimeParam ? key in params : unit,
   );
-  const run = {
+  const period = unit && times.nameOfRun(dueMs);
+  const key = once && (period ?? outcomeAt(schedule, dueMs)?.key ?? times.spanOf(dueMs).key);
+  const values = Object.entries(partition ?? {}).map(([column, value]) => [column, value || period]);
+  return {
     ...spec,
     ...(own.length > 0 && { params: encodeValue({ ...params, ...Object.fromEntries(own) }) }),
+    options: {
+      ...spec.options,
+      // The code, and with it the job's name, may be replaced. And two schedules may run one job.
+      ...(key && { once: { ...once, name, key } }),
+      ...(partition && { partition: Object.fromEntries(values) }),
+    },
+    schedule: { name, dueMs, ...(period && { period }) },
   };
-  if (unit === undefined) return { ...run, schedule: { name, dueMs } };
-  const period = times!.nameOfRun(dueMs);
-  const values = Object.entries(partition ?? {}).map(([column, value]) => [column, value || period]);
-  const options = {
-    ...spec.options,
-    // The code, and with it the job's name, may be replaced. And two schedules may run one job.
-    ...(once && { once: { ...once, name, key: period } }),
-    ...(partition && { partition: Object.fromEntries(values) }),
-  };
-  return { ...run, options, schedule: { name, dueMs, period } };
 }
 
 /** Returns the due time of a schedule's run as an instant. That of a period is its end. */

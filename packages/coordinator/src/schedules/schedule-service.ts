@@ -2,13 +2,15 @@
 import { type ErrorReport, FanfoldError } from "@fanfold/job";
 import type { BackfillDays, ScheduleAction, ScheduleRequest } from "@fanfold/protocol";
 import {
+  appends,
   type Command,
+  catchesUp,
   type DueRun,
   describeRuns,
   describeSchedule,
   type JobSpec,
+  type JobTable,
   mayUndo,
-  type NextTiming,
   outcomeAt,
   outputEffectsOf,
   type PeriodUnit,
@@ -21,18 +23,25 @@ import {
   scheduleRefusal,
   scheduleStateOf,
   type TableEvent,
-  type Timing,
   unknownSchedule,
   updatesOutput,
 } from "@fanfold/scheduler";
 import type { Surroundings } from "@fanfold/transport";
 import type { BundleReplicas } from "../bundles/bundle-replicas.js";
 import type { CommandLog, NodeLog } from "../ports.js";
-import { backfillTimes, isPublished } from "./backfill.js";
-import { calendarOf, dueTimesOf, overdueTimes } from "./due-calendar.js";
+import { backfillTimes } from "./backfill.js";
+import { calendarOf, dueTimesOf, overdueTimes, timesOfRuns } from "./due-calendar.js";
 import { DueTimes } from "./due-times.js";
-import { assertNoEarlierBackfill, backfillGoesFirst, isOvertaken } from "./newer-results.js";
-import { paramsOf, specOfRun } from "./run-params.js";
+import {
+  assertNoEarlierBackfill,
+  backfillGoesFirst,
+  isOvertaken,
+  needsConfirmation,
+  usesDueTime,
+} from "./newer-results.js";
+import { nextTiming } from "./next-timing.js";
+import { doublingOf, isFinal, isUnprotected, mayHaveRun, onceOf, recordedAs } from "./run-keys.js";
+import { dueTimeOf, paramsOf, specOfRun } from "./run-params.js";
 import { ScheduleSecrets } from "./schedule-secrets.js";
 
 /**
@@ -101,7 +110,7 @@ export class ScheduleService {
 
   #advance(schedule: Schedule, nowMs: number): Promise<unknown> | undefined {
     const { table } = this.#with.log;
-    const { name, nextMs, computedMs, revision } = schedule;
+    const { name, nextMs, computedMs } = schedule;
     const isTimed = schedule.after === undefined;
     if (isTimed && computedMs > nowMs + clockStepMsMax) {
       const change = { type: "rewind", nextMs: dueTimesOf(schedule, table)!.next(nowMs) } as const;
@@ -118,29 +127,42 @@ export class ScheduleService {
     if (table.refusalOf(waiting, updatesOutput(waiting)) !== undefined) return undefined;
     const finishing = this.#finishCommit(schedule, nowMs);
     if (finishing !== undefined) return finishing;
-    const times = dueTimesOf(schedule, table);
-    const submit = (ms: number, run: Omit<DueRun, "revision">): Promise<unknown> =>
-      this.#with.submit({ spec: specOfRun(schedule, ms, times), run: { revision, ...run } });
-    // A backfill was checked when it was asked for, but a later day may have been published since.
-    const isConfirmed = !isDue && mayUndo(readyDue(schedule, nowMs));
-    if (!(isDue && isTimed) && !isConfirmed && isOvertaken(schedule, dueMs, nowMs))
-      return this.#change(name, { type: "drop", dueMs }, admin);
-    if (!isDue) return submit(dueMs, { kind: "queued", nextMs });
-    if (!isTimed || times === undefined) return submit(dueMs, { kind: "next", nextMs: null });
-    if (isPublished(schedule, times.runOf(dueMs), times))
-      return this.#change(name, { type: "skip", nextMs: times.next(dueMs) }, admin);
-    // A run by hand takes the latest period, which then gets no regular run.
-    if (schedule.catchUp && times.periods && isOvertaken(schedule, times.runOf(dueMs), nowMs)) {
-      const missed = [times.runOf(dueMs)];
-      return this.#change(name, { type: "skip", nextMs: times.next(dueMs), missed }, admin);
+    if (isDue && isTimed) return this.#startRegular(schedule, dueMs, nowMs);
+    return this.#startWaiting(schedule, isDue ? { dueMs } : readyDue(schedule, nowMs)!, isDue, nowMs);
+  }
+
+  #startRegular(schedule: Schedule, firstMs: number, nowMs: number): Promise<unknown> {
+    const { name, spec, revision, unkeyedUntilMs } = schedule;
+    const [times, isCatchingUp] = [new DueTimes(schedule, spec.options.period), catchesUp(schedule)];
+    const cronMs = isCatchingUp ? firstMs : times.latest(firstMs, nowMs);
+    const [dueMs, nextMs] = [recordedAs(schedule, cronMs, times), times.next(cronMs)];
+    const missed = overdueTimes(schedule, cronMs);
+    // A run by hand, or one before the times moved, may have taken this due time or a later one.
+    const { state, hasPublished } = outcomeAt(schedule, dueMs) ?? {};
+    const isSkipped =
+      (times.periods ? state === "succeeded" : appends(spec) && hasPublished) ||
+      (isCatchingUp && isOvertaken(schedule, dueMs, nowMs)) ||
+      mayHaveRun(dueMs, times, unkeyedUntilMs);
+    if (isSkipped) return this.#change(name, { type: "skip", nextMs, missed: [...missed, dueMs] }, admin);
+    const run = { revision, kind: "next", nextMs, missed } as const;
+    return this.#with.submit({ spec: specOfRun(schedule, dueMs, times), run });
+  }
+
+  /** Starts a due time of the queue or, with `isNext`, that of the latest success which the schedule follows. */
+  #startWaiting(schedule: Schedule, due: QueuedDue, isNext: boolean, nowMs: number): Promise<unknown> {
+    const [{ name, spec, revision, nextMs, unkeyedUntilMs }, { dueMs }] = [schedule, due];
+    const times = timesOfRuns(schedule, this.#with.log.table);
+    // A backfill was checked when it was asked for, but its day or a later one may have been published since.
+    if (appends(spec) && (usesDueTime(spec) || onceOf(spec) !== undefined)) {
+      const isRepeat = (mayUndo(due) ? isFinal : isUnprotected)(schedule, recordedAs(schedule, dueMs, times));
+      if (isRepeat) return this.#change(name, { type: "drop", dueMs, isRepeat }, admin);
     }
-    if (schedule.catchUp) return submit(times.runOf(dueMs), { kind: "next", nextMs: times.next(dueMs) });
-    const latestMs = times.latest(dueMs, nowMs);
-    return submit(times.runOf(latestMs), {
-      kind: "next",
-      nextMs: times.next(nowMs),
-      missed: overdueTimes(schedule, latestMs),
-    });
+    if (!mayUndo(due) && (isOvertaken(schedule, dueMs, nowMs) || mayHaveRun(dueMs, times, unkeyedUntilMs)))
+      return this.#change(name, { type: "drop", dueMs }, admin);
+    const run: DueRun = isNext
+      ? { revision, kind: "next", nextMs: null }
+      : { revision, kind: "queued", nextMs };
+    return this.#with.submit({ spec: specOfRun(schedule, dueMs, times), run });
   }
 
   /** Before each run, tries once more to finish an append that failed after its decision. Nothing else could add just its missing rows. */
@@ -190,30 +212,49 @@ export class ScheduleService {
     const nowMs = surroundings.clock.nowMs();
     const afterMs = Math.max(nowMs, before?.lastDueMs ?? 0);
     let leftOut = 0;
-    if (request.type === "setSchedule") {
-      const { spec } = request;
-      paramsOf(spec);
-      this.#checkPeriod(name, spec.options.period, request.after);
-      const timing = nextTiming(request, afterMs, spec.options.period, before);
-      // Any other refusal is about the jobs that are running now.
-      const refusal = log.table.refusalOf(spec);
-      if (refusal?.code === "JOB_INVALID") throw FanfoldError.fromReport(refusal);
-      const moved = before !== undefined && before.spec.out !== spec.out && ({ isNewOutput: true } as const);
-      await this.#change(name, { type: "set", ...timing, ...request.policy, ...moved, spec }, user);
-    } else {
+    if (request.type === "setSchedule")
+      await this.#change(name, this.#settingOf(before, request, afterMs), user);
+    else {
       const refusal = scheduleRefusal(name, before, user);
       if (refusal !== undefined) throw FanfoldError.fromReport(refusal);
       if (request.type === "updateSchedule")
         await this.#change(name, await this.#updateOf(before!, request, afterMs), user);
       else if (request.action === "run" && request.backfill !== undefined)
         leftOut = await this.#backfill(name, { ...request.backfill, key: request.key }, user);
-      else if (request.action === "run") await this.#runNow(before!, request.key);
+      else if (request.action === "run") await this.#runNow(before!, request);
       else await this.#change(name, changeOf(request.action, before!, afterMs), user);
     }
     const after = log.table.schedules.get(name) ?? before;
     return after === undefined
       ? []
       : [{ ...(await this.#summaryOf(after)), ...(leftOut > 0 && { leftOut }) }];
+  }
+
+  #settingOf(
+    before: Schedule | undefined,
+    request: Extract<ScheduleRequest, { type: "setSchedule" }>,
+    afterMs: number,
+  ): ScheduleChange {
+    const [{ table }, { name, spec }] = [this.#with.log, request];
+    paramsOf(spec);
+    this.#checkPeriod(name, spec.options.period, request.after);
+    // A job that ignores its due time would only append the present rows several times.
+    const isEachNeeded = appends(spec) && usesDueTime(spec) && !outputEffectsOf(spec).includes("replacesAll");
+    const policy = { ...(isEachNeeded && { catchUp: true }), ...request.policy };
+    const timing = nextTiming({ ...request, ...policy }, before, table, afterMs);
+    // Any other refusal is about the jobs that are running now.
+    const refusal = table.refusalOf(spec);
+    if (refusal?.code === "JOB_INVALID") throw FanfoldError.fromReport(refusal);
+    const moved = before !== undefined && before.spec.out !== spec.out && ({ isNewOutput: true } as const);
+    const unkeyedUntilMs = before === undefined ? appendedUntil(name, spec, table) : 0;
+    return {
+      type: "set",
+      ...timing,
+      ...policy,
+      ...moved,
+      ...(unkeyedUntilMs > 0 && { unkeyedUntilMs }),
+      spec,
+    };
   }
 
   async #updateOf(
@@ -232,12 +273,13 @@ export class ScheduleService {
       ...(after !== undefined && { after }),
     };
     const [old, { period }] = [before.spec.secrets, before.spec.options];
+    const { after: _, ...kept } = before;
     this.#checkPeriod(before.name, period, after);
     return {
       type: "update",
       ...(policy && { policy }),
       ...((cron ?? timeZone ?? after) !== undefined && {
-        timing: nextTiming(timing, afterMs, period, before),
+        timing: nextTiming({ ...kept, ...policy, ...timing }, before, this.#with.log.table, afterMs),
       }),
       ...(secrets &&
         (old ? { secrets: await this.#secrets.merge(old, secrets), mergedWith: old.digest } : { secrets })),
@@ -252,7 +294,7 @@ export class ScheduleService {
       const has = `The schedule ${other} has ${options.period ? `--period ${options.period}` : "no --period"}`;
       const remedy =
         other === name
-          ? `To change that, first run: fanfold schedules delete ${name}. The new schedule does not know what this one has appended, so do not backfill that.`
+          ? `To change that, first run: fanfold schedules delete ${name}`
           : "A follower needs the same.";
       throw new FanfoldError("USAGE", `${has}. ${remedy}`);
     }
@@ -281,15 +323,29 @@ export class ScheduleService {
     }
   }
 
-  async #runNow(schedule: Schedule, key: string | undefined): Promise<void> {
+  async #runNow(
+    schedule: Schedule,
+    { key, isConfirmed }: Extract<ScheduleRequest, { type: "changeSchedule" }>,
+  ): Promise<void> {
     const { table } = this.#with.log;
-    const [times, nowMs] = [dueTimesOf(schedule, table), this.#with.surroundings.clock.nowMs()];
-    // A try that waits for the latest due time would add the rows of this run again, so this run is that try.
+    const [times, nowMs] = [timesOfRuns(schedule, table), this.#with.surroundings.clock.nowMs()];
+    // A try that waits for the latest due time would only repeat this run, so this run is that try.
     const isLatest = ({ dueMs, retry }: QueuedDue): boolean =>
-      retry !== undefined && (times?.next(dueMs) ?? 0) > nowMs;
-    const dueMs = times?.periods?.before(nowMs) ?? schedule.queue?.findLast(isLatest)?.dueMs ?? nowMs;
+      retry !== undefined && (times.next(dueMs) ?? 0) > nowMs;
+    let dueMs = appends(schedule.spec)
+      ? recordedAs(schedule, times.latest(0, nowMs) || nowMs, times)
+      : (times.periods?.before(nowMs) ?? schedule.queue?.findLast(isLatest)?.dueMs ?? nowMs);
     // A repeated request starts nothing.
-    if (table.jobOfKey(key ?? "") === undefined) assertNoEarlierBackfill(schedule, dueMs, table, nowMs);
+    if (table.jobOfKey(key ?? "") === undefined) {
+      assertNoEarlierBackfill(schedule, dueMs, table, nowMs);
+      // The table itself refuses a run while another has not ended, and one of a final due time.
+      const isRefused = table.job(schedule.lastJobId ?? "")?.isFinished === false || isFinal(schedule, dueMs);
+      const harm = isConfirmed || isRefused ? undefined : doublingOf(schedule, dueMs, times);
+      if (harm !== undefined) throw needsConfirmation(`${schedule.name} ${harm}`, "run it");
+    }
+    // A due time succeeds only once, so a confirmed repeat without a key takes the next millisecond.
+    if (appends(schedule.spec) && onceOf(schedule.spec) === undefined)
+      while (outcomeAt(schedule, dueMs)?.state === "succeeded") dueMs += 1;
     const spec = specOfRun(schedule, dueMs, times);
     const outcome = await this.#with.submit({ spec, ...(key !== undefined && { key }) });
     if (!outcome.ok) throw FanfoldError.fromReport(outcome.error);
@@ -333,21 +389,18 @@ export class ScheduleService {
   }
 }
 
-/** @throws `USAGE` */
-function nextTiming(
-  { cron, timeZone, after }: Timing,
-  afterMs: number,
-  period: PeriodUnit | undefined,
-  before: Schedule | undefined,
-): NextTiming {
-  if (after !== undefined) return { cron: "", timeZone: "UTC", after, nextMs: null };
-  const times = new DueTimes({ cron, timeZone }, period);
-  const [nextMs, { periods }] = [times.first(afterMs), times];
-  if (periods === undefined || before?.nextMs == null || before.after !== undefined)
-    return { cron, timeZone, nextMs };
-  // The new times go on with the period that the old ones would have run next.
-  const owed = Math.min(new DueTimes(before, period).runOf(before.nextMs), periods.at(afterMs));
-  return { cron, timeZone, nextMs: times.next(periods.endOf(owed) - 1) };
+/** Returns the latest time for which a deleted schedule has appended to a new one's output, without the new one's keys; else 0. */
+function appendedUntil(name: string, own: JobSpec, table: JobTable): number {
+  const isAppend = (spec: JobSpec): boolean => spec.options.once !== undefined || appends(spec);
+  const times = [...table.jobs()].flatMap(({ spec, committedMs, isFinished }) => {
+    const { schedule, out, options } = spec;
+    if (schedule === undefined || out !== own.out || table.schedules.get(schedule.name)) return [];
+    const hasSameKeys = options.once?.name === name && options.period === own.options.period && onceOf(own);
+    if (!isAppend(spec) || hasSameKeys || (isFinished && committedMs === null)) return [];
+    // The due time of a period is the start of the next one.
+    return dueTimeOf(spec) - (schedule.period === undefined ? 0 : 1);
+  });
+  return isAppend(own) ? Math.max(0, ...times) : 0;
 }
 
 function changeOf(type: Exclude<ScheduleAction, "run">, schedule: Schedule, afterMs: number): ScheduleChange {

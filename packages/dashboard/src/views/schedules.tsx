@@ -85,8 +85,8 @@ function actionsColumn(onChanged: (action: string) => void): Column<ScheduleView
   return {
     name: "Actions",
     show: ({ name, state, backfill }) => {
-      const act = (action: string) => () =>
-        post(`/v1/schedules/${name}/${action}`).then(() => onChanged(action));
+      const act = (action: string) => (yes: boolean) =>
+        post(`/v1/schedules/${name}/${action}${yes ? "?yes=true" : ""}`).then(() => onChanged(action));
       return (
         <div class="toolbar">
           <ActionButton name="Run now" act={act("run")} />

@@ -36,7 +36,7 @@ export interface ScheduleOptions extends SubmitOptions, ClientOptions {
   readonly period?: "hour" | "day" | "month";
   /** A run fails as late until the folder of each input that depends on its period or due time has this file, such as `_SUCCESS`. */
   readonly waitFor?: string;
-  /** Makes up every due time that an outage or a long run has passed, oldest first. Default: only the latest. */
+  /** Makes up every due time that an outage or a long run has passed, oldest first. Default: true if the job appends by its due time, or reads a path or period of its own in each run, and replaces no whole output. */
   readonly catchUp?: boolean;
   /** Tries a run that has failed and published nothing again, with growing pauses, for this long after its first start. Default: 0. */
   readonly retryForMs?: number;
@@ -66,7 +66,7 @@ export interface BackfillOptions extends ClientOptions {
   readonly from?: string;
   /** The last day, which is included. */
   readonly to?: string;
-  /** Allows a backfill that would add a day's rows again, or replace a whole output with an old day. */
+  /** Allows a run or backfill that could add a day's rows again, or replace a whole output with an old day. */
   readonly yes?: boolean;
 }
 
@@ -162,7 +162,7 @@ export async function scheduleJob(
         options,
       );
     const reset = [
-      before?.catchUp && !schedule.catchUp && "--catch-up",
+      before?.catchUp && !schedule.catchUp && options.catchUp === undefined && "--catch-up",
       before?.retryForMs && !schedule.retryForMs && "--retry-for",
       before &&
         before.timeZone !== "UTC" &&
@@ -225,7 +225,7 @@ export async function updateSchedule(name: string, options: ScheduleUpdate): Pro
 
 /**
  * Pauses, resumes or deletes a schedule, or starts a run of it now. A run that has started continues. Resolves with
- * the schedule; after `"run"`, its `lastRun` is the new job.
+ * the schedule; after `"run"`, its `lastRun` is the new job. If the schedule appends, that run is for the latest due time.
  *
  * With `from` and `to`, `"run"` starts a backfill instead: one run for each due time of those days, oldest first. The schedule's
  * `backfill` gives its extent, and `"cancel"` drops the runs that have not started.
@@ -245,7 +245,8 @@ export async function changeSchedule(
     );
   const backfill = action === "run" ? daysIn(target) : undefined;
   const request = { type: "changeSchedule", name, action, key: randomUUID() } as const;
-  return (await ask(target, { ...request, ...(backfill && { backfill }) }))[0]!;
+  const confirmed = action === "run" && target.yes === true && ({ isConfirmed: true } as const);
+  return (await ask(target, { ...request, ...(backfill ? { backfill } : confirmed) }))[0]!;
 }
 
 /** @throws `USAGE` */
@@ -321,8 +322,7 @@ function checkSchedule(options: AnyOptions): void {
     throw refusal("Every run of a schedule would load the files of --reload again. Submit that job once.");
   if (options.recover !== undefined)
     throw refusal("--recover answers the refusal of one run. Submit that job once.");
-  if (once !== undefined)
-    throw refusal("With --once, only the first run of a schedule would write rows. Use --period.");
+  if (once !== undefined) throw refusal("A schedule gives each run its own key, so leave out --once.");
   if (period !== undefined && !["hour", "day", "month"].includes(period))
     throw refusal(`The period must be hour, day or month, not ${shownOption(period)}.`);
   if (waitFor !== undefined && (typeof waitFor !== "string" || !/^(?!\.\.?$)[^/\\]+$/.test(waitFor)))

@@ -1,17 +1,18 @@
 /** Builds the spec that all runs of a schedule share. */
 import { isDeepStrictEqual } from "node:util";
 import { type DueTimes, dueTimeParam, paramsOfRun } from "@fanfold/coordinator";
-import { chainBindingOf, chainInputsOf, compile } from "@fanfold/dataflow";
+import { bundleParts, chainBindingOf, chainInputsOf, compile } from "@fanfold/dataflow";
 import { type AnyJob, type AnyPipeline, FanfoldError, isLoadedOnce, isSwitchedOff } from "@fanfold/job";
 import { type JobSpec, outputEffectsOf } from "@fanfold/scheduler";
 import { inputsOfRun, resolveParams } from "@fanfold/worker";
 import type { Bundle } from "./bundle-job.js";
+import { checkOwnInput, withKey } from "./scheduled-appends.js";
 import { loadBundle, type Prepared, prepareRun, type SubmitOptions } from "./submission.js";
 
 /** Moves a date to another year, month, day, weekday, hour and minute. */
 const otherTimeMs: number = ((407 * 24 + 13) * 60 + 17) * 60_000;
 
-/** @throws `PLAN_DIFFERS` if the steps depend on the due time */
+/** @throws `PLAN_DIFFERS` if the steps depend on the due time; `USAGE` if every run would append the same rows */
 export async function prepareRuns(
   bundle: Bundle,
   options: SubmitOptions & { readonly waitFor?: string },
@@ -31,7 +32,13 @@ export async function prepareRuns(
   const prepared = await withPeriod(options, times, String(params["period"]), (own) =>
     prepareRun(bundle, { ...own, params }, { dir, definition, collectRecords: false, isRepeated: true }),
   );
-  if (prepared.steps === undefined) return { ...prepared, spec: withMarker(prepared.spec, options.waitFor) };
+  const first = await resolveParams(definition, params);
+  const finished = (spec: JobSpec): Prepared => {
+    const code = compile(definition, first);
+    if (!hasTime && !(times.periods && mentionsPeriod(bundle))) checkOwnInput(spec, code);
+    return { ...prepared, spec: withKey(withMarker(spec, options.waitFor), code) };
+  };
+  if (prepared.steps === undefined) return finished(prepared.spec);
   const { [dueTimeParam]: laterTime, ...others } = at(firstMs + otherTimeMs);
   const later =
     hasTime || times.periods
@@ -43,8 +50,11 @@ export async function prepareRuns(
     const message = `The steps of ${definition.name} depend on params.${times.periods ? "period" : dueTimeParam}, but all runs of a schedule share one plan. Use it only in the paths of from(), in the option only of inFolders(), and inside the functions of steps.`;
     throw new FanfoldError("PLAN_DIFFERS", message);
   }
-  const first = await resolveParams(definition, params);
-  return { ...prepared, spec: withMarker(withBinding(prepared, first, later ?? first), options.waitFor) };
+  return finished(withBinding(prepared, first, later ?? first));
+}
+
+function mentionsPeriod({ code }: Bundle): boolean {
+  return /\bperiod(?:Start|End)?\b/.test(bundleParts(new TextDecoder().decode(code)).users);
 }
 
 /** Prepares the first run, with its period as the key and as the empty values of `partition`. The spec leaves those to the leader. */

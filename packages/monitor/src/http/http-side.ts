@@ -52,7 +52,7 @@ export interface HttpSideDependencies extends ViewSources, ProfileSources {
     name: string,
     action: ScheduleAction,
     caller: Caller,
-    backfill?: BackfillDays,
+    run: { readonly backfill?: BackfillDays; readonly isConfirmed?: true },
   ): Promise<ScheduleSummary | undefined>;
   answered(route: string, status: number): void;
   log(): DaemonLogView;
@@ -153,8 +153,10 @@ export class HttpSide {
   }
 
   async #change({ route, params }: FoundRoute, caller: Caller, query: Query): Promise<object | undefined> {
-    const backfill = route.path.endsWith("/run") ? backfillIn(query) : undefined;
-    const isConfirmed = (route.name === "retry" || route.name === "resume") && query.text("yes") === "true";
+    const isRun = route.path.endsWith("/run");
+    const backfill = isRun ? backfillIn(query) : undefined;
+    const isConfirmed =
+      (isRun || route.name === "retry" || route.name === "resume") && query.text("yes") === "true";
     query.refuseOthers();
     const { job = "", worker = "", schedule = "" } = params;
     if (route.name === "drain") return { workerIds: this.#dependencies.drainWorker(worker, caller) };
@@ -164,7 +166,7 @@ export class HttpSide {
       schedule,
       route.path.split("/").at(-1) as ScheduleAction,
       caller,
-      backfill,
+      backfill ? { backfill } : isConfirmed ? { isConfirmed } : {},
     );
   }
 

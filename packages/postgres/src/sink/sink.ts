@@ -104,6 +104,7 @@ export function postgresSink(options: PostgresSinkOptions): TransactionalSink<Po
     commit: (transaction, onProgress) => sink.commitCounted(transaction, onProgress),
     ...(canFlow(usable) && { flow: (transaction, first) => sink.flowOf(transaction, first) }),
     knowsRuns: true,
+    commitsInBatches: usable.commitEvery !== undefined,
     keepsSkipped: true,
     isKeyed: mergeModeOf(usable) !== undefined,
     rowCheck: rowCheckOf,

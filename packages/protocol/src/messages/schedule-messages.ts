@@ -14,7 +14,7 @@ import * as s from "../schemas/schemas.js";
 
 export const scheduleActions = ["pause", "resume", "run", "delete", "cancel"] as const;
 
-/** `run` starts a run now, in addition to those that are due. `cancel` ends a backfill. */
+/** `run` starts a run now. `cancel` ends a backfill. */
 export type ScheduleAction = (typeof scheduleActions)[number];
 
 /** The days of a backfill, such as `2027-03-01`, or the names of periods. Both are included. */
@@ -56,6 +56,8 @@ export type ScheduleRequest =
       readonly action: ScheduleAction;
       readonly key?: string;
       readonly backfill?: BackfillDays;
+      /** Allows a single run that could add rows again. */
+      readonly isConfirmed?: true;
     }
   | { readonly type: "listSchedules" };
 
@@ -68,7 +70,8 @@ export interface SchedulesResult {
 type Request<T> = Extract<ScheduleRequest, { type: T }>;
 
 const timing = { cron: s.path, timeZone: s.path, after: s.optional(s.name) };
-const nextTiming = { ...timing, nextMs: s.orNull(s.whole) };
+const dueTimes = s.optional(s.list(s.whole));
+const nextTiming = { ...timing, nextMs: s.orNull(s.whole), owed: dueTimes, missed: dueTimes };
 const policyFields = { catchUp: s.optional(s.flag), retryForMs: s.optional(s.whole) };
 const policy = s.optional(s.record<RunPolicy>(policyFields));
 
@@ -96,6 +99,7 @@ export const scheduleRequests: readonly s.SchemaOf<ScheduleRequest>[] = [
     action: s.oneOf(scheduleActions),
     key: s.optional(s.text),
     backfill: s.optional(s.record<BackfillDays>({ from: s.name, to: s.name, isConfirmed: s.flag })),
+    isConfirmed: s.optional(s.literalTrue),
   }),
   s.record<Request<"listSchedules">>({ type: s.literal("listSchedules") }),
 ];
@@ -185,6 +189,7 @@ export const scheduleChange: s.SchemaOf<ScheduleChange> = s.variant<ScheduleChan
     ...policyFields,
     spec: s.jobSpec,
     isNewOutput: s.optional(s.literalTrue),
+    unkeyedUntilMs: s.optional(s.whole),
   }),
   s.record<Change<"update">>({
     type: s.literal("update"),
@@ -194,8 +199,8 @@ export const scheduleChange: s.SchemaOf<ScheduleChange> = s.variant<ScheduleChan
     mergedWith: s.optional(s.digest),
   }),
   s.record<Change<"pause" | "delete">>({ type: s.oneOf(["pause", "delete"]) }),
-  s.record<Change<"cancel">>({ type: s.literal("cancel"), missed: s.optional(s.list(s.whole)) }),
-  s.record<Change<"drop">>({ type: s.literal("drop"), dueMs: s.whole }),
+  s.record<Change<"cancel">>({ type: s.literal("cancel"), missed: dueTimes }),
+  s.record<Change<"drop">>({ type: s.literal("drop"), dueMs: s.whole, isRepeat: s.optional(s.literalTrue) }),
   s.record<Change<"backfill">>({
     type: s.literal("backfill"),
     dueTimes: s.list(s.whole),
@@ -206,6 +211,6 @@ export const scheduleChange: s.SchemaOf<ScheduleChange> = s.variant<ScheduleChan
   s.record<Change<"resume" | "rewind" | "skip">>({
     type: s.oneOf(["resume", "rewind", "skip"]),
     nextMs: s.orNull(s.whole),
-    missed: s.optional(s.list(s.whole)),
+    missed: dueTimes,
   }),
 ]);

@@ -8,7 +8,8 @@ import type { AccessChange } from "./access-list.js";
 import type { JobSource, JobSpec } from "./job-spec.js";
 import type { NoticesChanged } from "./notice-box.js";
 import type { Roster } from "./roster.js";
-import type { DueRun, ScheduleChanged } from "./schedule-list.js";
+import type { ScheduleChanged } from "./schedule-change.js";
+import type { DueRun } from "./schedule-list.js";
 import type { JobStorage } from "./storage-view.js";
 import type { FailedAttempt, FinishedAttempt, MapOutputRef, OutputCopy } from "./task-result.js";
 

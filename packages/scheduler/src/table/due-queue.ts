@@ -9,7 +9,7 @@ import { type JobSpec, type JobState, outputEffectsOf } from "./job-spec.js";
 
 /** The options for runs that are missed or fail. */
 export interface RunPolicy {
-  /** Whether every missed due time is made up, and not only the latest. */
+  /** Whether every missed due time is made up, and not only the latest. See `catchesUp` for the default. */
   readonly catchUp?: boolean;
   /** For how long after its first start a run is tried again. */
   readonly retryForMs?: number;
@@ -33,6 +33,8 @@ export interface DueOutcome {
   readonly jobId?: string;
   /** Set if any run of this due time may have changed an output. */
   readonly hasPublished?: true;
+  /** Without periods: the key of its runs. It is absent if a run without that key may have published. */
+  readonly key?: string;
   /** Set for the due time that a run by hand has made of its start. */
   readonly isByHand?: true;
 }
@@ -129,23 +131,40 @@ export function withStarted<S extends DueState>(state: S, run: Run, isQueued: bo
 export function withStartedByHand<S extends DueState>(state: S, run: Run): S {
   const { dueMs, period } = run.spec.schedule!;
   const due = state.queue?.find((each) => each.dueMs === dueMs);
-  const isQueued = (period ?? due ?? outcomeAt(state, dueMs)) !== undefined;
+  const isQueued = (period ?? run.spec.options.once ?? due ?? outcomeAt(state, dueMs)) !== undefined;
   const marked = isQueued ? state : withOutcomes(state, [{ dueMs, state: "running", isByHand: true }]);
   const current = { ...due, dueMs, jobId: run.id, isQueued, untilMs: due?.retry?.untilMs ?? 0 };
   return { ...withRunning(marked, run), current };
 }
 
-/** Whether no later run makes up for a run of this job, because each has its own input and its own place in the output. */
-export function needsEachRun(spec: JobSpec): boolean {
+/** Whether a second run for a due time would add its rows again, unless it has a key. Loads and periods see to that themselves. */
+export function appends(spec: JobSpec): boolean {
+  return outputEffectsOf(spec).includes("adds") && spec.options.loading === undefined;
+}
+
+/** Whether no later run makes up for a run of this schedule, because each has its own input and its own place in the output. */
+export function needsEachRun({ spec, catchUp }: DueState): boolean {
+  if (spec === undefined || replacesAll(spec)) return false;
   const follows = spec.sources?.some(({ reader }) => "followsDueTime" in reader) === true;
-  return (follows || spec.options.period !== undefined) && !replacesAll(spec);
+  return follows || spec.options.period !== undefined || (catchUp === true && appends(spec));
+}
+
+export function catchesUp(state: DueState): boolean {
+  return state.catchUp ?? needsEachRun(state);
 }
 
 /** Returns the due times that have failed or were missed, and whose rows are still lacking, oldest first. */
-export function openDueTimes({ spec, outcomes = [], queue = [] }: DueState): number[] {
-  if (spec === undefined || !needsEachRun(spec)) return [];
-  const waiting = new Set(queue.map(({ dueMs }) => dueMs));
-  return outcomes.flatMap((each) => (isLacking(each) && !waiting.has(each.dueMs) ? each.dueMs : []));
+export function openDueTimes(state: DueState): number[] {
+  if (!needsEachRun(state)) return [];
+  const { outcomes = [], queue = [] } = state;
+  // A follower can have several due times with one key.
+  const covered = new Set<number | string | undefined>([
+    ...queue.map(({ dueMs }) => dueMs),
+    ...outcomes.flatMap((each) => (each.state === "succeeded" ? (each.key ?? []) : [])),
+  ]);
+  return outcomes.flatMap((each) =>
+    isLacking(each) && !covered.has(each.dueMs) && !covered.has(each.key) ? each.dueMs : [],
+  );
 }
 
 function isLacking({ state, isByHand }: DueOutcome): boolean {
@@ -159,9 +178,12 @@ export function withRestarted<S extends DueState>(state: S, run: Run): S {
 }
 
 function withRunning<S extends DueState>(state: S, { id: jobId, spec }: Run): S {
-  const { dueMs } = spec.schedule!;
+  const { dueMs, period } = spec.schedule!;
   const rest = withoutQueued(state, (each) => each.dueMs === dueMs);
-  return withOutcomes(rest, [{ ...outcomeAt(state, dueMs), dueMs, state: "running", jobId }]);
+  const { key: former, ...before }: Partial<DueOutcome> = outcomeAt(state, dueMs) ?? {};
+  const key = period === undefined ? spec.options.once?.key : undefined;
+  const hasKey = key !== undefined && (!before.hasPublished || former === key);
+  return withOutcomes(rest, [{ ...before, dueMs, state: "running", jobId, ...(hasKey && { key }) }]);
 }
 
 /** Records the end of a run, and queues its next try if it gets one. */

@@ -16,10 +16,10 @@ import {
   type EndedRun,
   hasRoomFor,
   mayUndo,
+  needsEachRun,
   outcomeAt,
   type QueuedDue,
   type Run,
-  type RunPolicy,
   replacesAll,
   withEnded,
   withMissed,
@@ -31,17 +31,9 @@ import {
   withStarted,
   withStartedByHand,
 } from "./due-queue.js";
-import { type JobSpec, outputEffectsOf, type SecretsRef } from "./job-spec.js";
+import { type JobSpec, outputEffectsOf } from "./job-spec.js";
 import { plainBytes } from "./plain-checksum.js";
-
-/** Says when a schedule is due. */
-export interface Timing {
-  /** Empty if `after` is set. */
-  readonly cron: string;
-  readonly timeZone: string;
-  /** The schedule whose successes start the runs. */
-  readonly after?: string;
-}
+import type { NextTiming, ScheduleChange, ScheduleChanged, Timing } from "./schedule-change.js";
 
 export interface Schedule extends Timing, DueState {
   readonly name: string;
@@ -67,55 +59,8 @@ export interface Schedule extends Timing, DueState {
   readonly rowsBehind?: number;
   /** The idempotency key of the latest backfill. */
   readonly backfillKey?: string;
-}
-
-export type NextTiming = Timing & Pick<Schedule, "nextMs">;
-
-export type ScheduleChange =
-  /** Creates or replaces the schedule. A replaced one keeps its history, and stays paused if it was. The outcomes say nothing about a new output. */
-  | ({ readonly type: "set"; readonly isNewOutput?: true } & NextTiming & RunPolicy & Pick<Schedule, "spec">)
-  /** Keeps the code and the owner. `secrets` were merged with those of the digest `mergedWith`, which must still be current. */
-  | {
-      readonly type: "update";
-      readonly timing?: NextTiming;
-      readonly policy?: RunPolicy;
-      readonly secrets?: SecretsRef;
-      readonly mergedWith?: string;
-    }
-  | { readonly type: "pause" | "delete" }
-  /** Drops the waiting due times of backfills, which are `missed`. */
-  | { readonly type: "cancel"; readonly missed?: readonly number[] }
-  /** Gives up a waiting due time, because its run would undo that of a later one. */
-  | { readonly type: "drop"; readonly dueMs: number }
-  /** Queues due times. It is refused unless the schedule still has the `revision` for which they were checked. */
-  | {
-      readonly type: "backfill";
-      readonly dueTimes: readonly number[];
-      readonly revision: string;
-      readonly key: string;
-      readonly isUnconfirmed?: true;
-    }
-  /**
-   * `resume` skips the due times before `nextMs`, which are `missed`. `rewind` corrects a time that a wrong clock has caused. `skip`
-   * passes a due time whose rows are published already, or one that is `missed` because a later one is published.
-   */
-  | {
-      readonly type: "resume" | "rewind" | "skip";
-      readonly nextMs: number | null;
-      readonly missed?: readonly number[];
-    };
-
-/** Changes a schedule, if `by` may do so. */
-export interface ScheduleChanged {
-  readonly type: "scheduleChanged";
-  /** Unique. It becomes the schedule's revision. */
-  readonly id: string;
-  readonly atMs: number;
-  readonly name: string;
-  readonly change: ScheduleChange;
-  readonly by: string;
-  readonly isAdmin: boolean;
-  readonly grant?: string;
+  /** Up to this time, a deleted schedule has appended to the same output, and not under this one's keys. */
+  readonly unkeyedUntilMs?: number;
 }
 
 /** Marks a submission as the run of a due time. It is refused unless its schedule still has this revision. */
@@ -208,7 +153,7 @@ export class ScheduleList {
         this.#byName.set(name, { ...missing(withoutBackfill(before!), change.missed), revision });
         break;
       case "drop":
-        this.#byName.set(name, { ...dropped(before!, change.dueMs), revision });
+        this.#byName.set(name, { ...dropped(before!, change), revision });
         break;
       case "backfill":
         return this.#backfill(before!, revision, change);
@@ -281,7 +226,7 @@ export class ScheduleList {
         code: "USAGE",
         message: `The secrets of the schedule ${name} were changed meanwhile. Try again.`,
       };
-    const { after: _after, ...rest } = before;
+    const { after: _after, ...rest } = owing(before, timing);
     const spec = secrets ? { ...before.spec, secrets } : before.spec;
     const changed = { ...rest, ...policy, ...retimed(before, timing ?? before, atMs), spec, revision };
     this.#byName.set(name, withoutStaleRetries(changed));
@@ -290,7 +235,14 @@ export class ScheduleList {
 
   #set(
     { name, id: revision, atMs, grant }: ScheduleChanged,
-    { spec, catchUp, retryForMs, isNewOutput, ...timing }: Extract<ScheduleChange, { type: "set" }>,
+    {
+      spec,
+      catchUp,
+      retryForMs,
+      isNewOutput,
+      unkeyedUntilMs,
+      ...timing
+    }: Extract<ScheduleChange, { type: "set" }>,
   ): ErrorReport | undefined {
     const others = this.all().filter((each) => each.name !== name);
     const bytes = others.reduce((sum, each) => sum + bytesOf(each.spec), bytesOf(spec));
@@ -299,7 +251,9 @@ export class ScheduleList {
       return { code: "LIMIT_EXCEEDED", message };
     }
     const before = this.#byName.get(name);
-    const earlier: Partial<Schedule> & Pick<Schedule, "createdMs"> = before ?? { createdMs: atMs };
+    const earlier: Partial<Schedule> & Pick<Schedule, "createdMs"> = before
+      ? owing(before, timing)
+      : { createdMs: atMs };
     const { grant: _former, after: _after, catchUp: _catchUp, retryForMs: _retry, ...history } = earlier;
     const schedule = {
       ...history,
@@ -307,7 +261,8 @@ export class ScheduleList {
       spec,
       revision,
       ...retimed(before, timing, atMs),
-      ...(catchUp && { catchUp }),
+      ...(catchUp !== undefined && { catchUp }),
+      ...(unkeyedUntilMs !== undefined && { unkeyedUntilMs }),
       ...(retryForMs ? { retryForMs } : {}),
       ...grantOf(grant),
     };
@@ -346,14 +301,14 @@ export class ScheduleList {
     const outcome = isChecked && schedule ? outcomeAt(schedule, spec.schedule!.dueMs) : undefined;
     // A failed run may have written nothing, so its own error says whether it may be retried.
     if (outcome?.state !== "succeeded") return undefined;
-    // The period may have been published without its key, before the schedule got this mode.
-    if (spec.options.once !== undefined)
-      return {
-        code: "USAGE",
-        message: `Job ${outcome.jobId} has already published the period ${spec.schedule!.period}.`,
-      };
+    const again = `use: fanfold schedules run ${schedule!.name} --from DATE --to DATE --yes`;
+    // It may have been published without its key, before the schedule had keys.
+    if (spec.options.once !== undefined) {
+      const message = `Job ${outcome.jobId} has already published the rows of the key "${spec.options.once.key}". If an output lacks them, ${again}`;
+      return { code: "USAGE", message };
+    }
     if (!outputEffectsOf(spec).includes("adds")) return undefined;
-    const message = `Job ${outcome.jobId} has already added the rows of this due time. To add them again, use: fanfold schedules run ${schedule!.name} --from DATE --to DATE --yes`;
+    const message = `Job ${outcome.jobId} has already added the rows of this due time. To add them again, ${again}`;
     return { code: "USAGE", message };
   }
 
@@ -418,14 +373,16 @@ export class ScheduleList {
 }
 
 /** Makes a follower due after a success. Ordinary successes that wait together lead to one run. */
-function following(follower: Schedule, { current, catchUp }: Schedule, { id, spec }: Run): Schedule {
-  const { dueMs } = spec.schedule!;
+function following(follower: Schedule, followed: Schedule, { id, spec }: Run): Schedule {
+  const [{ dueMs }, { current, catchUp }] = [spec.schedule!, followed];
   const own = current?.jobId === id ? current : undefined;
   const isLate = own?.isQueued === true && !own.isBackfill && dueMs < (follower.lastDueMs ?? 0);
   // Only a backfill may leave an output with an older due time than it had. The leader drops an unconfirmed one.
   if (isLate && replacesAll(follower.spec))
     return { ...follower, nextMs: Math.max(follower.nextMs ?? 0, follower.lastDueMs!) };
-  const getsEach = own?.isQueued || catchUp || follower.catchUp || follower.spec.options.period;
+  // Only a run with a key counts here, because the logs of earlier releases must replay unchanged.
+  const isNeeded = outcomeAt(followed, dueMs)?.key !== undefined && needsEachRun(followed);
+  const getsEach = own?.isQueued || catchUp || isNeeded || follower.catchUp || follower.spec.options.period;
   if (getsEach && hasRoomFor(follower, [dueMs]))
     return withQueued(follower, [
       {
@@ -450,10 +407,13 @@ function missing(schedule: Schedule, times: readonly number[] | undefined): Sche
 }
 
 /** A confirmed backfill that has taken the place of the due time since the proposal stays. */
-function dropped(schedule: Schedule, dueMs: number): Schedule {
-  const rest = withoutQueued(schedule, (due) => due.dueMs === dueMs && !mayUndo(due));
+function dropped(
+  schedule: Schedule,
+  { dueMs, isRepeat }: Extract<ScheduleChange, { type: "drop" }>,
+): Schedule {
+  const rest = withoutQueued(schedule, (due) => due.dueMs === dueMs && (isRepeat ?? !mayUndo(due)));
   const isNext = rest.after !== undefined && rest.nextMs === dueMs;
-  return missing(isNext ? { ...rest, nextMs: null } : rest, [dueMs]);
+  return missing(isNext ? { ...rest, nextMs: null } : rest, isRepeat ? undefined : [dueMs]);
 }
 
 /** The runs before the first recorded one are unknown. */
@@ -465,6 +425,13 @@ export function withRecord(schedule: Schedule): Schedule {
 
 function withoutStaleRetries(schedule: Schedule): Schedule {
   return schedule.retryForMs ? schedule : withoutQueued(schedule, ({ retry }) => retry !== undefined);
+}
+
+/** Keeps the due times that a change of the timing passes, except one whose run has started since the proposal. */
+function owing(before: Schedule, timing: NextTiming | undefined): Schedule {
+  const owed = timing?.owed?.filter((dueMs) => outcomeAt(before, dueMs) === undefined) ?? [];
+  const added = owed.map((dueMs): QueuedDue => ({ dueMs, isBackfill: true, isUnconfirmed: true }));
+  return missing(added.length > 0 ? withQueued(before, added) : before, timing?.missed);
 }
 
 /** Returns the fields of a schedule for a new timing. If it is the same, a run that is due but waits is not lost. */

@@ -1,5 +1,5 @@
 /** A schedule's summary: plain data for `fanfold schedules`, the web page and metrics. */
-import { openDueTimes } from "../table/due-queue.js";
+import { catchesUp, openDueTimes } from "../table/due-queue.js";
 import type { PeriodUnit } from "../table/job-spec.js";
 import type { JobTable } from "../table/job-table.js";
 import { type Schedule, scheduleStateOf } from "../table/schedule-list.js";
@@ -74,7 +74,7 @@ export function describeSchedule(schedule: Schedule, table: JobTable): ScheduleS
   const state = scheduleStateOf(schedule, table.access);
   const last = table.job(schedule.lastJobId ?? "");
   const followers = table.schedules.followersOf(name).map((each) => each.name);
-  const { queue = [], current, catchUp, retryForMs } = schedule;
+  const { queue = [], current, retryForMs } = schedule;
   const filled = [...queue, ...(current ? [current] : [])].flatMap(({ isBackfill, dueMs }) =>
     isBackfill ? dueMs : [],
   );
@@ -91,7 +91,7 @@ export function describeSchedule(schedule: Schedule, table: JobTable): ScheduleS
     }),
     ...(period && { period }),
     ...(open > 0 && { open }),
-    ...(catchUp && { catchUp }),
+    ...(catchesUp(schedule) && { catchUp: true as const }),
     ...(retryForMs ? { retryForMs } : {}),
     job: spec.name,
     out: spec.out,

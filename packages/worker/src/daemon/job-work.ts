@@ -148,12 +148,8 @@ export class JobWork {
     // A failed listing also reports the inputs of its run, so that the job shows them.
     let bound: Partial<Pick<ListOrder, "sources">> = {};
     try {
-      const { warnings = [], ...inputs } =
-        binding === undefined
-          ? {}
-          : await this.#openings.bind(order, this.#dependencies.code.of(jobId, binding.bundle));
-      bound = inputs;
-      for (const warning of warnings) warn(warning);
+      if (binding !== undefined)
+        bound = await this.#openings.bind(order, this.#dependencies.code.of(jobId, binding.bundle));
       const answer = await storage
         .of(jobId)
         .listInputs(take, { ...order, ...bound, isAlone: this.#isAlone }, open, warn);

@@ -15,14 +15,7 @@ import {
   compileAccepted,
   listingConditions,
 } from "@fanfold/dataflow";
-import {
-  type AnyPipeline,
-  FanfoldError,
-  type FolderSpec,
-  type InputSpec,
-  type Warning,
-  withoutQuery,
-} from "@fanfold/job";
+import { type AnyPipeline, FanfoldError, type FolderSpec, type InputSpec, withoutQuery } from "@fanfold/job";
 import type { JobSource } from "@fanfold/scheduler";
 import { attachedReader, isRelativeLocation, resolveLocation } from "@fanfold/stores";
 
@@ -40,7 +33,6 @@ interface Run {
 
 export interface RunInputs {
   readonly sources: readonly JobSource[];
-  readonly warnings: readonly Warning[];
 }
 
 /** The files that the code names for one input. It has no `paths` if the submission has replaced them. */
@@ -49,32 +41,30 @@ interface Choice {
   readonly only: FolderSpec["only"];
 }
 
-/** @throws `PLAN_DIFFERS` if the run's files cannot be known here; `USAGE` for `newFiles()` of such files */
+/** @throws `PLAN_DIFFERS` if the run's files cannot be known here, or their path is made from the clock; `USAGE` for `newFiles()` of such files */
 export function inputsOfRun(pipeline: AnyPipeline, run: Run): RunInputs {
   const bundle = new TextDecoder().decode(run.code);
   const steps = compileAccepted(pipeline, run.params).pipeline!;
   const conditions = run.withConditions ? listingConditions(steps, { bundle }) : [];
-  const { sources, warnings } = filesOfRun(pipeline, run, bundle);
+  const sources = filesOfRun(pipeline, run, bundle);
   return {
     sources: sources.map((source, index) => {
       const where = conditions[index] ?? [];
       // Files that were sent with the job are not listed again.
       return where.length === 0 || isAttached(source) ? source : { ...source, where };
     }),
-    warnings,
   };
 }
 
-function filesOfRun(pipeline: AnyPipeline, run: Run, bundle: string): RunInputs {
+function filesOfRun(pipeline: AnyPipeline, run: Run, bundle: string): readonly JobSource[] {
   const { base, inputs = [], params } = chainBindingOf(run.code) ?? {};
-  if (base === undefined) return { sources: run.sources, warnings: [] };
+  if (base === undefined) return run.sources;
   const [first, now] = [params, run.params].map((each) =>
     chainInputsOf(pipeline, each).map((input, index) =>
       choiceOf(input, inputs[index]!.paths === undefined || run.keepsPaths ? undefined : base),
     ),
   );
-  const warnings: Warning[] = [];
-  const sources = run.sources.map((source, index) => {
+  return run.sources.map((source, index) => {
     const { name, paths } = inputs[index]!;
     const [again, own] = [first![index]!, now![index]!];
     const only = isAttached(source) ? again.only : onlyOf(source.reader);
@@ -85,13 +75,13 @@ function filesOfRun(pipeline: AnyPipeline, run: Run, bundle: string): RunInputs 
       return withChoice(name, source, own);
     }
     if (was !== is && !isExpected(was, is, bundleParts(bundle).users))
-      warnings.push({
-        code: "SETUP_PROBLEM",
-        text: `Every run reads ${was}, as when the schedule was submitted, although the job now names ${is}. To read another path in each run, make it from dueTime instead of the clock, as in export default ({ dueTime }) => from(…).`,
-      });
+      throw new FanfoldError(
+        "PLAN_DIFFERS",
+        `Every run would read ${was}, as when the schedule was submitted, although the job now names ${is}. To read another path in each run, make it from dueTime instead of the clock, as in export default ({ dueTime }) => from(…).`,
+        { details: { retry: "never" } },
+      );
     return source;
   });
-  return { sources, warnings };
 }
 
 function choiceOf(input: ChainInput, base: string | undefined): Choice {

@@ -1,0 +1,43 @@
+/** Prepares a schedule that adds rows in each run. */
+import type { Compiled } from "@fanfold/dataflow";
+import { extensionOf, FanfoldError, outputOptionsOf } from "@fanfold/job";
+import { appends, type JobSpec } from "@fanfold/scheduler";
+import { outputEffectsIn } from "./output-effects.js";
+import { identityOf } from "./run-identity.js";
+
+/** Marks an appending schedule with an empty key, if all its outputs can take one. The leader fills it in for each run. */
+export function withKey(spec: JobSpec, code: Compiled): JobSpec {
+  if (!appends(spec) || !Object.values(code.sinks).every(takesKey)) return spec;
+  try {
+    const { once } = identityOf(code, { ...spec.options, once: spec.name });
+    return { ...spec, options: { ...spec.options, once: { ...once!, key: "" } } };
+  } catch (error) {
+    // Where `--once` is refused, the schedule's record protects its due times instead.
+    if (FanfoldError.from(error).code === "USAGE") return spec;
+    throw error;
+  }
+}
+
+function takesKey(sink: object): boolean {
+  const extension = extensionOf(sink);
+  if (extension === undefined)
+    return (sink as { honors?: readonly string[] }).honors?.includes("once") === true;
+  // A sink of 0.10.0 shows its batches only by `flow`.
+  return !extension.commitsInBatches && extension.flow === undefined;
+}
+
+/** Call it for a job that ignores its due time. @throws `USAGE` if every run would append the same files */
+export function checkOwnInput(spec: JobSpec, code: Compiled): void {
+  const isLive = ({ reader, inputs }: Pick<JobSpec, "reader" | "inputs">): boolean =>
+    reader.kind === "source" || "followsDueTime" in reader || inputs.some((each) => /^https?:/i.test(each));
+  if ((spec.sources ?? [spec]).some(isLive) || spec.plan.stages.some(({ makesCalls }) => makesCalls)) return;
+  const { once: _, ...options } = outputOptionsOf(spec.options);
+  if (!outputEffectsIn(code, options).outputEffects!.includes("adds")) return;
+  // A custom sink may well replace or merge its rows.
+  if (Object.values(code.sinks).some((sink) => !extensionOf(sink))) return;
+  const param = spec.options.period === undefined ? "dueTime" : "period";
+  throw new FanfoldError(
+    "USAGE",
+    `Every run would append the rows of the same input, because the job does not use its ${param}. A path from the clock is that of the submission. Make the path from the parameter, as in export default ({ ${param} }) => from(…), or read only new files with newFiles(). To append a snapshot in each run, add ${param} to its rows.`,
+  );
+}
