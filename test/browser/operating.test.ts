@@ -229,7 +229,8 @@ describe.skipIf(chromiumPath === undefined)("an operator on the page", { timeout
   });
 
   it("pauses with two quick clicks, profiles an arrow function, and sees cancelled and missed days", async () => {
-    await submit("slow", spinning("slow"), [...rarely("slow").with(2, "--mode=append"), "--period", "day"]);
+    const chain = `({ period }) => ${spinning("slow")}.withFields({ day: () => period })`;
+    await submit("slow", chain, [...rarely("slow").with(2, "--mode=append"), "--period", "day"]);
     await backfill("slow", "2026-03-01", "2026-03-02", "running", "waiting");
     await expect.poll(() => existsSync(at("slow.gate.reached")), patient).toBe(true);
     const page = await open(`jobs/${(await calendar("slow"))[0]!.jobId}/profile`);

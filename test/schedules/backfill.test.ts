@@ -70,5 +70,5 @@ it("appends each of 30 days once across a change of the clocks, though the leade
     ),
   ).toEqual(expected);
   expect(await run("schedules", "daily")).toMatch(/^2026-03 +\+( {2}\+){16}\n2026-04( {2}\+){13}$/m);
-  expect(await run(...backfill)).toContain("has already run for 2026-03-15 and 29 more of these due times");
+  expect(await run(...backfill)).toContain("has every due time from 2026-03-15 to 2026-04-13");
 });

@@ -141,20 +141,24 @@ it("binds the filter of a pipeline, and gives the same rows as without skipping"
   }
 });
 
-it("warns of a path from the clock, but not of one from a variable that only the client has", async () => {
+it("fails for a path from the clock, but not for one from a variable that only the client has", async () => {
   await startCluster(["w1"]);
   write("logs/2020-01-01/a.jsonl", '{"of":"then"}\n');
   vi.stubEnv("FANFOLD_TEST_LOGS", at("logs"));
   // The client gets the day on which the schedule is meant to have been submitted.
   define(`const { FANFOLD_TEST_LOGS: logs } = process.env;
     const today = logs ? "2020-01-01" : new Date().toISOString().slice(0, 10);
-    export default { clock: from("${at("logs")}/" + today, lines), variable: from(logs + "/*", lines) };`);
-  await schedule({ failOnWarnings: true, ignoreWarnings: ["VARIABLE_NOT_SENT", "VARIABLE_UNSET"] });
-  expect(await runNow()).toMatchObject({
-    state: "succeeded",
-    warnings: [expect.stringMatching(/reads \S+2020-01-01, .* from dueTime/)],
+    export default from("${at("logs")}/" + today, lines);`);
+  const quiet = { failOnWarnings: true, ignoreWarnings: ["VARIABLE_NOT_SENT", "VARIABLE_UNSET"] } as const;
+  await schedule(quiet);
+  expect((await runNow()).error).toMatchObject({
+    code: "PLAN_DIFFERS",
+    message: expect.stringMatching(/read \S+2020-01-01, .* from dueTime/),
   });
-  expect(daysIn("clock")).toEqual(["then"]);
+
+  define('export default from(process.env.FANFOLD_TEST_LOGS + "/*", lines);');
+  await schedule(quiet);
+  expect([(await runNow()).state, daysIn("result")]).toEqual(["succeeded", ["then"]]);
 
   define('export default ({ dueTime }) => from((process.env.FANFOLD_TEST_LOGS ?? "logs") + "/" + dueTime, lines);');
   await schedule({ ignoreWarnings: ["VARIABLE_NOT_SENT"] });

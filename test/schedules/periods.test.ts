@@ -1,5 +1,5 @@
 /** Days of a schedule on real processes: with periods, in a browser, and started in the ways that once doubled them. */
-import { mkdirSync, realpathSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { dirname, join } from "node:path";
@@ -113,8 +113,12 @@ it("without a period, a backfill fills its holes, and a retry does not add a day
   write("logs/2026-03-02/a.csv", "id,day\n2,a\n");
   expect((await backfill("2026-03-01", "2026-03-03")).stdout).toContain("1 run,");
   await settlesAs("succeeded", "succeeded", "succeeded");
-  expect((await run("retry", jobId!)).stderr).toContain("has already added the rows");
+  const filled = (await calendar())[1]!.jobId;
+  expect((await run("retry", jobId!)).stderr).toContain('already published the rows of the key "due 2026-03-02"');
   expect((await backfill("2026-03-01", "2026-03-03")).stderr).toContain("add --yes");
+  await run("schedules", "run", "daily", "--from", "2026-03-01", "--to", "2026-03-02", "--yes");
+  await settlesAs("succeeded", "succeeded", "succeeded");
+  expect((await calendar())[1]!.jobId).not.toBe(filled);
   expect(await ids()).toEqual([1, 2]);
   expect((await run("schedules", "daily")).stdout).toContain(
     `started by a backfill; read ${at("logs/2026-03-02")}`,
@@ -130,6 +134,38 @@ it("a source is made for each run, and an old upsert needs a confirmation", asyn
   await settlesAs("succeeded", "succeeded");
   expect(await ids()).toEqual([1, 2]);
   expect((await backfill("2026-03-01")).stderr).toContain("could undo the changes of 2026-03-02");
+});
+
+it("refuses to append the same input in each run, and takes both ways out", async () => {
+  write("export.csv", "id,day\n1,a\n");
+  const define = (job: string): void =>
+    write("job.mjs", `import { csv, from, newFiles } from "fanfold";\nexport default ${job};`);
+  ({ url } = await startCoordinator(at("c")));
+  const submitted = (...flags: string[]) =>
+    run("submit", "job.mjs", "--out", "out", "--mode", "append", "--cron", "@daily", ...flags);
+  define('from("export.csv")');
+  for (const flags of [[], ["--period", "day"]])
+    expect((await submitted(...flags)).stderr).toContain("would append the rows of the same input");
+  for (const job of [
+    'from("export.csv", newFiles(csv()))',
+    '({ dueTime }) => from("export.csv").withFields({ seen: () => dueTime })',
+  ]) {
+    define(job);
+    expect(await submitted()).toMatchObject({ exitCode: 0, stderr: "" });
+  }
+});
+
+it("a custom sink that takes no key runs on, and gets a day again only after a confirmation", async () => {
+  const job = `import { appendFileSync } from "node:fs";
+    const sink = { prepare() {}, abort() {}, commit: ({ once }) => appendFileSync(${JSON.stringify(at("log"))}, once + "\\n") };
+    export default from([1]).write(sink);`;
+  await submit(job, [...rarely, "--mode", "append"]);
+  await run("schedules", "run", "daily");
+  await settlesAs("succeeded");
+  expect((await run("schedules", "run", "daily")).stderr).toContain("without a key");
+  await run("schedules", "run", "daily", "--yes");
+  await settlesAs("succeeded", "succeeded");
+  expect(readFileSync(at("log"), "utf8")).toBe("undefined\nundefined\n");
 });
 
 it("a parameter that the job never names gets advice, but an absent one with a default does not", async () => {

@@ -80,23 +80,23 @@ describe("a backfill", () => {
     await cluster.act("load", "run");
     await cluster.settle();
     for (const day of ["2027-06-01", "2027-06-03", "2027-06-10"])
-      await expect(cluster.backfill("load", day, day)).rejects.toThrow(`has already run for ${day}`);
+      await expect(cluster.backfill("load", day, day)).rejects.toThrow(new RegExp(`${day}.*add (them|their rows) again`));
     await cluster.backfill("load", "2027-06-02", "2027-06-02");
     await cluster.backfill("load", "2027-06-01", "2027-06-01", { isConfirmed: true });
     await cluster.settle();
     expect(cluster.started["load"]!.slice(4)).toEqual(["06-01T00:30", "06-02T00:30"]);
   });
 
-  it("needs one for a day that has run at another time, but not for the next day", async () => {
+  it("leaves out a day that has run at another time, but not the next day", async () => {
     const cluster = new Cluster("2027-06-10T12:00Z");
     await cluster.set("load", ["adds"]);
     await cluster.backfill("load", "2027-06-01", "2027-06-01");
     await cluster.settle();
     await cluster.set("load", ["adds"], { cron: "0 3 * * *" });
-    await expect(cluster.backfill("load", "2027-06-01", "2027-06-02")).rejects.toThrow(
-      "run for 2027-06-01, so",
-    );
-    expect((await cluster.backfill("load", "2027-06-02", "2027-06-02")).backfill).toMatchObject({ runs: 1 });
+    expect(await cluster.backfill("load", "2027-06-01", "2027-06-02")).toMatchObject({
+      leftOut: 1,
+      backfill: { runs: 1, firstMs: Date.parse("2027-06-02T01:00Z") },
+    });
   });
 
   it("needs one if the schedule loads new files", async () => {
@@ -287,7 +287,7 @@ describe("a daily append", () => {
 
   it.each([
     ["0 9 * * *", ["06-01T00:30", "06-02T07:00"]],
-    ["0 9,10 * * *", ["06-01T00:30", "06-01T07:00", "06-02T07:00"]],
+    ["0 9,10 * * *", ["06-01T00:30", "06-01T07:00", "06-01T08:00", "06-02T07:00"]],
   ])("that is moved to %j runs at %j", async (cron, started) => {
     const cluster = await ranOnce();
     await cluster.set("load", ["adds"], { cron });
@@ -296,19 +296,6 @@ describe("a daily append", () => {
       await cluster.settle();
     }
     expect(cluster.started["load"]).toEqual(started);
-  });
-
-  it("that is moved to a later hour of its day still runs if that is another day in UTC", async () => {
-    const cluster = new Cluster("2027-05-31T22:00Z");
-    for (const [cron, now] of [
-      ["30 0 * * *", "2027-05-31T22:30Z"],
-      ["0 9 * * *", "2027-06-01T07:00Z"],
-    ] as const) {
-      await cluster.set("load", ["adds"], { cron });
-      cluster.nowMs = Date.parse(now);
-      await cluster.settle();
-    }
-    expect(cluster.started["load"]).toEqual(["05-31T22:30", "06-01T07:00"]);
   });
 
   it("gives its follower each day that is retried by hand, also after a failure in the commit", async () => {

@@ -2,6 +2,7 @@
 import { encodeValue } from "@fanfold/records";
 import {
   type Command,
+  type DueRun,
   type JobSpec,
   JobTable,
   type OutputEffect,
@@ -62,13 +63,16 @@ export class Cluster {
       log: Object.defineProperty(log, "table", { get: () => this.table }),
       nodeLog: { error: (_fields: unknown, text: string) => expect.fail(text) },
       surroundings: { clock: { nowMs: () => this.nowMs }, randomBytes: () => Buffer.from(`r${this.#ids++}`) },
-      submit: async (job: { spec: JobSpec }) => {
+      submit: async (job: { spec: JobSpec; run?: DueRun }) => {
         const events = this.apply({
           type: "jobSubmitted",
           jobId: `j${this.#ids++}`,
           atMs: this.nowMs,
+          run: { kind: "byHand", revision: "any", nextMs: null },
           ...job,
         });
+        const refused = events.find((event) => event.type === "jobRefused");
+        if (refused && job.run === undefined) return { ok: false, error: refused.error };
         expect(events).toMatchObject(
           expect.arrayContaining([expect.objectContaining({ type: "jobAccepted" })]),
         );
@@ -94,12 +98,12 @@ export class Cluster {
   set(
     name: string,
     effects: readonly OutputEffect[] = [],
-    more: RunPolicy & { after?: string; cron?: string; options?: Partial<SpecOptions> } = {},
+    more: RunPolicy & { after?: string; cron?: string; options?: Partial<SpecOptions> } & Partial<Pick<JobSpec, "out" | "params">> = {},
   ): Promise<ScheduleSummary[]> {
-    const { after, cron = "30 2 * * *", options, ...policy } = more;
+    const { after, cron = "30 2 * * *", options, out = `/${name}`, params, ...policy } = more;
     const timing = { cron, timeZone: "Europe/Berlin", ...(after && { after }) };
     return this.#service.request(
-      { type: "setSchedule", name, ...timing, policy, spec: specOf(name, effects, options) },
+      { type: "setSchedule", name, ...timing, policy, spec: { ...specOf(name, effects, options), out, ...(params !== undefined && { params }) } },
       ann,
     );
   }
@@ -114,8 +118,8 @@ export class Cluster {
     return (await this.#service.request({ ...request, backfill: { from, to, isConfirmed } }, ann))[0]!;
   }
 
-  act(name: string, action: "pause" | "resume" | "cancel" | "run" | "delete"): Promise<ScheduleSummary[]> {
-    return this.#service.request({ type: "changeSchedule", name, action }, ann);
+  act(name: string, action: "pause" | "resume" | "cancel" | "run" | "delete", more: { isConfirmed?: true } = {}): Promise<ScheduleSummary[]> {
+    return this.#service.request({ type: "changeSchedule", name, action, ...more }, ann);
   }
 
   async calendar(name: string): Promise<string[]> {

@@ -15,6 +15,7 @@ import { Operator } from "./actors/operator.js";
 import { runRival } from "./actors/rival.js";
 import { throttle } from "./actors/throttle.js";
 import { BackfillLife } from "./backfill-life.js";
+import { DaysLife } from "./days-life.js";
 import { type FaultPlan, type Faults, planFaults } from "./faults.js";
 import { HangLife } from "./hang-life.js";
 import { Cluster, clusterToken } from "./machines/cluster.js";
@@ -57,7 +58,7 @@ export interface SeedOptions {
   /** An empty or missing folder. It is removed afterwards. */
   readonly dir: string;
   readonly keepsTrace: boolean;
-  readonly isScheduled: boolean | "backfill";
+  readonly isScheduled: boolean | "backfill" | "days";
   readonly hangs?: HangKind | undefined;
 }
 
@@ -125,7 +126,7 @@ export async function runSeed(job: SimulatedJob, options: SeedOptions): Promise<
   try {
     const scheduled = { code: job.code, spec: { ...job.spec, out: join(options.dir, "out", "result") } };
     const life = options.isScheduled
-      ? new (options.isScheduled === "backfill" ? BackfillLife : ScheduleLife)(scheduled, cluster, plan)
+      ? new scheduledLives[`${options.isScheduled}`](scheduled, cluster, plan)
       : options.hangs
         ? new HangLife({ ...scheduled, expectedDir: job.expected.out, kind: options.hangs }, cluster)
         : new Life(job, cluster, plan, options.dir);
@@ -156,6 +157,8 @@ export async function runSeed(job: SimulatedJob, options: SeedOptions): Promise<
     impurities: cluster.impurities,
   };
 }
+
+const scheduledLives = { true: ScheduleLife, backfill: BackfillLife, days: DaysLife } as const;
 
 function repeatsOf({ runs }: Cluster): number {
   return [...runs.values()].reduce((sum, count) => sum + count - 1, 0);

@@ -27,8 +27,8 @@ export interface SimulationOptions extends Omit<SubmitOptions, "out" | "force" |
   readonly slots?: number;
   /** The folder for the files of the simulated hosts. Default: a folder in memory, if the system has one. */
   readonly tempDir?: string;
-  /** Runs the job by a schedule while the coordinators' clocks jump, and checks the runs instead of their output. `backfill` checks backfills, catching up and retries. */
-  readonly isScheduled?: boolean | "backfill";
+  /** Runs the job by a schedule while the coordinators' clocks jump, and checks the runs instead of their output. `backfill` checks backfills, catching up and retries, and `days` the outputs of daily appends. */
+  readonly isScheduled?: boolean | "backfill" | "days";
   /** Appends twice to one table while storage calls hang, in place of the other faults. The seed is the number of the call. */
   readonly hangs?: HangKind;
 }

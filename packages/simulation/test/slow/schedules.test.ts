@@ -11,16 +11,18 @@ it.each([
   ["wrong clocks and all faults", allFaults, true],
   ["wrong clocks and no other faults", noFaults, true],
   ["a backfill, catching up, retries and all faults", allFaults, "backfill"],
+  ["daily appends, outages, moved times and all faults", allFaults, "days"],
 ] as const)(
   "each due time and each followed success starts one job, with %s",
   async (_, faults, isScheduled) => {
     const dir = mkdtempSync(join(tmpdir(), "fanfold-sim-test-"));
     onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
-    writeFileSync(join(dir, "in.txt"), "a b\nb c\n");
-    const job = fileURLToPath(new URL("../fixtures/words.ts", import.meta.url));
+    writeFileSync(join(dir, "in.txt"), isScheduled === "days" ? "a\n" : "a b\nb c\n");
+    const name = isScheduled === "days" ? "days" : "words";
+    const job = fileURLToPath(new URL(`../fixtures/${name}.ts`, import.meta.url));
     const simulation = await Simulation.prepare(job, {
       inputs: [join(dir, "in.txt")],
-      reducers: 1,
+      ...(isScheduled === "days" ? { params: { dueTime: "2027-01-01" } } : { reducers: 1 }),
       isScheduled,
       faults,
       splitBytes: 1_000,
