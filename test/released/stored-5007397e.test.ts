@@ -95,11 +95,13 @@ it("posts the waiting failures, finishes its jobs, and runs the schedules with t
 
 async function expectRestored(ask: (line: string) => Promise<string>, url: string): Promise<void> {
   expect(JSON.parse(await ask("schedules --json"))).toMatchObject([{ state: "paused" }, { state: "paused" }]);
-  const runs = () => written("often/due").map((line) => JSON.parse(line).slice(0, 2).join());
-  const before = runs();
+  const before = written("often/due");
   await startWorker("w", url, tempFolder(), ["--slots", "1"]);
-  await record.runSchedule("often", ask);
-  expect(runs()).toEqual(["now,tea", ...before]);
+  // The former cluster may have run the latest due time. After another restore, the output may have its key.
+  const id = (await ask("schedules run often --yes")).trim();
+  const [{ schedule }] = JSON.parse(await ask(`wait ${id} --json`));
+  const row = JSON.stringify(["now", "tea", new Date(schedule.dueMs)]);
+  expect(written("often/due")).toEqual([...new Set([...before, row])].sort());
 }
 
 itEach(["lake", "behind"], (out) => out === "behind")(

@@ -250,8 +250,8 @@ export class StoredRecord {
     await this.onCluster(`wait ${jobs.map((job) => job.split(" ")[0]).join(" ")}`);
   }
 
-  async runSchedule(name: string, ask: Ask = this.onCluster): Promise<void> {
-    await ask(`wait ${(await ask(`schedules run ${name}`)).trim()}`);
+  async runSchedule(name: string): Promise<void> {
+    await this.onCluster(`wait ${(await this.onCluster(`schedules run ${name}`)).trim()}`);
   }
 
   /** Returns the leader's port, and its own answer to `fanfold cluster --json`. */

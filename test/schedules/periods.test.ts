@@ -114,7 +114,9 @@ it("without a period, a backfill fills its holes, and a retry does not add a day
   expect((await backfill("2026-03-01", "2026-03-03")).stdout).toContain("1 run,");
   await settlesAs("succeeded", "succeeded", "succeeded");
   const filled = (await calendar())[1]!.jobId;
-  expect((await run("retry", jobId!)).stderr).toContain('already published the rows of the key "due 2026-03-02"');
+  expect((await run("retry", jobId!)).stderr).toContain(
+    'already published the rows of the key "due 2026-03-02"',
+  );
   expect((await backfill("2026-03-01", "2026-03-03")).stderr).toContain("add --yes");
   await run("schedules", "run", "daily", "--from", "2026-03-01", "--to", "2026-03-02", "--yes");
   await settlesAs("succeeded", "succeeded", "succeeded");

@@ -80,7 +80,9 @@ describe("a backfill", () => {
     await cluster.act("load", "run");
     await cluster.settle();
     for (const day of ["2027-06-01", "2027-06-03", "2027-06-10"])
-      await expect(cluster.backfill("load", day, day)).rejects.toThrow(new RegExp(`${day}.*add (them|their rows) again`));
+      await expect(cluster.backfill("load", day, day)).rejects.toThrow(
+        new RegExp(`${day}.*add (them|their rows) again`),
+      );
     await cluster.backfill("load", "2027-06-02", "2027-06-02");
     await cluster.backfill("load", "2027-06-01", "2027-06-01", { isConfirmed: true });
     await cluster.settle();

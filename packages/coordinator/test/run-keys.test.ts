@@ -56,6 +56,15 @@ describe.each(kinds)("a daily append %s", (_, options) => {
     expect(cluster.started["load"]).toEqual(["06-01T00:30", "06-01T00:30", "06-02T00:30"]);
   });
 
+  it("shows a day as open whose only run was by hand, and has failed", async () => {
+    const cluster = await ranOnce(options);
+    await cluster.act("load", "pause");
+    cluster.nowMs += 24 * hourMs;
+    await cluster.act("load", "run");
+    await cluster.settle("fails");
+    expect((await cluster.act("load", "resume"))[0]!.open).toBe(1);
+  });
+
   it("runs each day once when its time moves later and earlier", async () => {
     const cluster = await ranOnce(options);
     await move(cluster, "0 20 * * *");
@@ -178,7 +187,10 @@ it.each([
 
 describe("the spec of an earlier release", () => {
   const table = { kind: "parquet", table: { kind: "delta", upsert: { mode: "upsert" } } };
-  const tables = [{ name: "files", writer: { kind: "csv" } }, { name: "table", writer: table }];
+  const tables = [
+    { name: "files", writer: { kind: "csv" } },
+    { name: "table", writer: table },
+  ];
   const stored = specOf("load", ["adds"], { mode: "append", tables } as Partial<SpecOptions>);
   const stages = [{ ...stored.plan.stages[0]!, steps: { outputs: ["files", "table"] } }];
   const spec = { ...stored, plan: { stages } } as unknown as JobSpec;

@@ -68,11 +68,10 @@ export class Cluster {
           type: "jobSubmitted",
           jobId: `j${this.#ids++}`,
           atMs: this.nowMs,
-          run: { kind: "byHand", revision: "any", nextMs: null },
           ...job,
         });
         const refused = events.find((event) => event.type === "jobRefused");
-        if (refused && job.run === undefined) return { ok: false, error: refused.error };
+        if (refused && job.run?.kind === "byHand") return { ok: false, error: refused.error };
         expect(events).toMatchObject(
           expect.arrayContaining([expect.objectContaining({ type: "jobAccepted" })]),
         );
@@ -98,12 +97,20 @@ export class Cluster {
   set(
     name: string,
     effects: readonly OutputEffect[] = [],
-    more: RunPolicy & { after?: string; cron?: string; options?: Partial<SpecOptions> } & Partial<Pick<JobSpec, "out" | "params">> = {},
+    more: RunPolicy & { after?: string; cron?: string; options?: Partial<SpecOptions> } & Partial<
+        Pick<JobSpec, "out" | "params">
+      > = {},
   ): Promise<ScheduleSummary[]> {
     const { after, cron = "30 2 * * *", options, out = `/${name}`, params, ...policy } = more;
     const timing = { cron, timeZone: "Europe/Berlin", ...(after && { after }) };
     return this.#service.request(
-      { type: "setSchedule", name, ...timing, policy, spec: { ...specOf(name, effects, options), out, ...(params !== undefined && { params }) } },
+      {
+        type: "setSchedule",
+        name,
+        ...timing,
+        policy,
+        spec: { ...specOf(name, effects, options), out, ...(params !== undefined && { params }) },
+      },
       ann,
     );
   }
@@ -118,7 +125,11 @@ export class Cluster {
     return (await this.#service.request({ ...request, backfill: { from, to, isConfirmed } }, ann))[0]!;
   }
 
-  act(name: string, action: "pause" | "resume" | "cancel" | "run" | "delete", more: { isConfirmed?: true } = {}): Promise<ScheduleSummary[]> {
+  act(
+    name: string,
+    action: "pause" | "resume" | "cancel" | "run" | "delete",
+    more: { isConfirmed?: true } = {},
+  ): Promise<ScheduleSummary[]> {
     return this.#service.request({ type: "changeSchedule", name, action, ...more }, ann);
   }
 

@@ -73,7 +73,10 @@ export class DaysLife {
       work.catch((error: unknown) => world.fail(error as Error));
     this.#nemesis.begin();
     await world.run(() => faults !== undefined, faultsMs + hangMs);
-    return { summary: undefined, failure: faults ? faults[0] : "the schedules have not run all that was due" };
+    return {
+      summary: undefined,
+      failure: faults ? faults[0] : "the schedules have not run all that was due",
+    };
   }
 
   async #live(): Promise<string[]> {
@@ -125,14 +128,18 @@ export class DaysLife {
 
   #faultsOf({ name, out, dueTimes = [] }: ScheduleSummary, days: readonly string[]): string[] {
     const files = existsSync(out!) ? readdirSync(out!).filter((file) => file.startsWith("part-")) : [];
-    const published = files.flatMap((file) => readFileSync(join(out!, file), "utf8").match(/^[\d-]{10}/gm) ?? []);
+    const published = files.flatMap(
+      (file) => readFileSync(join(out!, file), "utf8").match(/^[\d-]{10}/gm) ?? [],
+    );
     return [...new Set([...days, ...published])].flatMap((day) => {
       const count = published.filter((each) => each === day).length;
       const shown = dueTimes.filter((each) => each.day === day);
       if (count > 1) return `${name} has ${day} ${count} times`;
       if (shown.length > 1) return `${name} shows ${day} ${shown.length} times`;
       if (count === 0 && !shown[0]?.isOpen) return `${name} lacks ${day}, and does not show that`;
-      return shown[0]?.state === "missed" && !this.#paused.has(name) ? `${name} has not caught up on ${day}` : [];
+      return shown[0]?.state === "missed" && !this.#paused.has(name)
+        ? `${name} has not caught up on ${day}`
+        : [];
     });
   }
 
@@ -156,12 +163,20 @@ export class DaysLife {
 
   /** Repeats the request after a lost answer. */
   async #ask(request: ScheduleRequest): Promise<readonly ScheduleSummary[]> {
-    const target = { coordinators: this.#cluster.urls, token: clusterToken, surroundings: this.#surroundings };
+    const target = {
+      coordinators: this.#cluster.urls,
+      token: clusterToken,
+      surroundings: this.#surroundings,
+    };
     for (; ; await pause(target.surroundings.clock, stepMs.least)) {
       try {
         this.#client ??= await CoordinatorClient.connect(target);
         if (request.type === "setSchedule")
-          await this.#client.request({ type: "putBundle", digest: this.#code.digest, code: this.#code.token });
+          await this.#client.request({
+            type: "putBundle",
+            digest: this.#code.digest,
+            code: this.#code.token,
+          });
         const result = await this.#client.request(request);
         return result.type === "schedules" ? result.schedules : [];
       } catch (error) {

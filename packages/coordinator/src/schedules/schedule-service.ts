@@ -343,11 +343,15 @@ export class ScheduleService {
       const harm = isConfirmed || isRefused ? undefined : doublingOf(schedule, dueMs, times);
       if (harm !== undefined) throw needsConfirmation(`${schedule.name} ${harm}`, "run it");
     }
+    const isDue = appends(schedule.spec) && outcomeAt(schedule, dueMs)?.state !== "succeeded";
     // A due time succeeds only once, so a confirmed repeat without a key takes the next millisecond.
     if (appends(schedule.spec) && onceOf(schedule.spec) === undefined)
       while (outcomeAt(schedule, dueMs)?.state === "succeeded") dueMs += 1;
-    const spec = specOfRun(schedule, dueMs, times);
-    const outcome = await this.#with.submit({ spec, ...(key !== undefined && { key }) });
+    const outcome = await this.#with.submit({
+      spec: specOfRun(schedule, dueMs, times),
+      run: { revision: schedule.revision, kind: "byHand", nextMs: null, ...(isDue && { isDue }) },
+      ...(key !== undefined && { key }),
+    });
     if (!outcome.ok) throw FanfoldError.fromReport(outcome.error);
   }
 

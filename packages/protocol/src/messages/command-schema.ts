@@ -45,6 +45,7 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
         revision: s.name,
         nextMs: s.orNull(s.whole),
         kind: s.optional(s.oneOf(["next", "queued", "byHand"])),
+        isDue: s.optional(s.literalTrue),
         missed: s.optional(s.list(s.whole)),
       }),
     ),

@@ -128,10 +128,10 @@ export function withStarted<S extends DueState>(state: S, run: Run, isQueued: bo
 }
 
 /** Records a run that a user has started. It takes the place of a waiting try of its due time, and gets no tries otherwise. */
-export function withStartedByHand<S extends DueState>(state: S, run: Run): S {
+export function withStartedByHand<S extends DueState>(state: S, run: Run, isDue?: true): S {
   const { dueMs, period } = run.spec.schedule!;
   const due = state.queue?.find((each) => each.dueMs === dueMs);
-  const isQueued = (period ?? run.spec.options.once ?? due ?? outcomeAt(state, dueMs)) !== undefined;
+  const isQueued = (period ?? isDue ?? due ?? outcomeAt(state, dueMs)) !== undefined;
   const marked = isQueued ? state : withOutcomes(state, [{ dueMs, state: "running", isByHand: true }]);
   const current = { ...due, dueMs, jobId: run.id, isQueued, untilMs: due?.retry?.untilMs ?? 0 };
   return { ...withRunning(marked, run), current };

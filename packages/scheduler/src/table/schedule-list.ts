@@ -69,6 +69,8 @@ export interface DueRun {
   readonly nextMs: number | null;
   /** Whether the due time is the schedule's next one, from its queue, or chosen by a user. Leaders before 0.9.0 leave it out. */
   readonly kind?: "next" | "queued" | "byHand";
+  /** Set if a run by hand is for a due time of the schedule, and not for the time of its start. */
+  readonly isDue?: true;
   /** The due times that this run has skipped. */
   readonly missed?: readonly number[];
 }
@@ -319,7 +321,7 @@ export class ScheduleList {
     const { id, spec, submittedMs } = job;
     if (run?.kind === "byHand") {
       this.#byName.set(before.name, {
-        ...withStartedByHand(withRecord(before), job),
+        ...withStartedByHand(withRecord(before), job, run.isDue),
         revision: id,
         lastJobId: id,
       });
