@@ -174,7 +174,10 @@ it("tells ahead of a run which tables the rows cannot fit, but nothing of one th
 });
 
 it("warns of a schedule whose rows cannot fit its table, and stores it", { tags: "breadth" }, async () => {
-  const project = new Project().define("jsonLines()", 't: rows.write(delta({ fields: { id: "string" } }))');
+  const project = new Project().define(
+    "newFiles(jsonLines())",
+    't: rows.write(delta({ fields: { id: "string" } }))',
+  );
   await from([{ id: 1 }]).save(project.table, delta({ fields: { id: "int32" } }));
   const { url } = await startCoordinator(`${project.dir}/coordinator`);
   const place = { coordinators: [url], token, inputs: ["/absent"], out: project.out };
