@@ -1,7 +1,7 @@
 /** Three brokers with TLS: logins, failures of brokers, and the errors of a wrong setup. */
 // @module-tag breadth
 import { once } from "node:events";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -27,6 +27,31 @@ describe.skipIf(!canTestKafka)("kafka()", { timeout: 300_000 }, () => {
     cluster = await KafkaCluster.start({ count: 3 });
   }, 300_000);
   afterAll(() => cluster?.remove());
+
+  it("fails if a broker has lost loaded messages and used their offsets again, and reads those with skipLost", async () => {
+    const load = await new TopicLoad(cluster).create();
+    await load.arrive(2);
+    const logOf = (id: number) => join(cluster.dir, `topics-${id}/${load.topic}-0/${"0".repeat(20)}.log`);
+    const id = [0, 1, 2].find((each) => existsSync(logOf(each)))!;
+    const restart = async (bytes: number) => {
+      await cluster.kill(id);
+      truncateSync(logOf(id), bytes);
+      await cluster.startBroker(id);
+    };
+    await load.run();
+    // A new epoch alone is no loss.
+    const { size } = statSync(logOf(id));
+    await restart(size);
+    await load.arrive(3);
+    expect((await load.run()).warnings).toEqual([]);
+    await restart(size);
+    await load.arrive(4);
+    await load.fails(/INPUT_CHANGED.*up to offset 5, .*from offset 2 on.*skipLost/s);
+    await load.define("fields, skipLost: true").run();
+    await load.arrive(1);
+    await load.define().run();
+    expect(load.ids()).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
+  });
 
   it("logs in with SCRAM, PLAIN and a certificate, also under another prefix", async () => {
     const load = await secureLoad();

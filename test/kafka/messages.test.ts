@@ -1,11 +1,12 @@
 /** Which messages of a topic a load gets. The Java clients write them, and say which are committed. */
 // @module-tag breadth
 import { randomBytes } from "node:crypto";
-import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ReadMessage } from "../../scripts/kafka/java-clients.js";
-import { KafkaCluster } from "../../scripts/kafka/kafka-cluster.js";
+import { KafkaCluster, kafkaFolder } from "../../scripts/kafka/kafka-cluster.js";
 import { rowsOf, started } from "../loading/lake.js";
 import { seeds } from "../sweeps.js";
 import { Draws } from "../tables/draws.js";
@@ -137,6 +138,59 @@ describe.skipIf(!canTestKafka)("kafka()", { timeout: 240_000 }, () => {
     expect(load.ids()).toEqual([...first, ...second, ...third.slice(4)]);
   });
 
+  it("fails if a tombstone may have expired, and is repaired by a sync", async () => {
+    const load = await topic(1, compacted);
+    const table = (rows: string, merge: string) =>
+      `{ rows: ${rows}.map(({ key, value, offset }) => ({ key, offset, isGone: value === undefined }))${merge} }`;
+    const columns = 'fields: { key: "string", offset: "number" }';
+    const loading = table(
+      "rows",
+      `.write(delta({ ${columns}, upsert: "key", newer: "offset", deleteIf: "isGone" }))`,
+    );
+    const keys = () => rowsOf(join(load.dir, "lake/rows"), "SELECT key FROM t WHERE key <> 'filler'");
+    await load.arrive(3);
+    await load.define('fields, as: "messages"', loading).run();
+    await load.send([{ key: "k2", value: null }]);
+    await compact(load, 2);
+    await load.fails(/INPUT_CHANGED.*tombstones may be gone.*skipLost.*sync/s);
+    const { warnings } = await load.define('fields, as: "messages", skipLost: true', loading).run();
+    expect([warnings.join(), await keys()]).toEqual([
+      expect.stringContaining("tombstones"),
+      ["k1", "k2", "k3"],
+    ]);
+    const newest = '.distinctOn("key", { order: "-offset" }).filter((row) => !row.isGone).drop("isGone")';
+    await load
+      .define(
+        'fields, as: "messages"',
+        table("from(source)", `${newest}.write(delta({ ${columns}, sync: "key" }))`),
+      )
+      .run();
+    await load.arrive(1);
+    await load.define('fields, as: "messages"', loading).run();
+    expect(await keys()).toEqual(["k1", "k3", "k4"]);
+  });
+
+  it("commits the time of an idle load of a compacted topic, without rows", async () => {
+    const load = await topic(1, compacted);
+    await load.arrive(2);
+    await load.define('fields, as: "messages"', "{ rows: rows.map(({ value }) => value) }").run();
+    const lists = () => readdirSync(join(load.dir, "lake/_loads"));
+    const before = lists();
+    expect(await load.run()).toMatchObject({ newRows: { found: 0 }, warnings: [] });
+    expect(lists()).not.toEqual(before);
+    expect(load.ids()).toEqual([1, 2]);
+  });
+
+  it("follows a compacted topic whose tombstones last longer than its pause", async () => {
+    const load = await topic(1, { ...compacted, "delete.retention.ms": 3_600_000 });
+    await load.arrive(1);
+    await load.define('fields, as: "messages"', "{ rows: rows.map(({ value }) => value) }").run();
+    await load.arrive(5, { key: "again" });
+    await compact(load, 2);
+    expect((await load.run()).warnings).toEqual([]);
+    expect(load.ids().filter(Boolean)).toEqual([1, 6]);
+  });
+
   it("begins a new load at the oldest message that is left", async () => {
     const load = await topic();
     await load.arrive(5);
@@ -264,6 +318,22 @@ describe.skipIf(!canTestKafka)("kafka()", { timeout: 240_000 }, () => {
       '{ rows: rows.map(({ offset }) => { if (offset === 3) throw new Error("no"); return offset; }) }',
     );
     await load.fails(/\/1 offset 3/);
+  });
+
+  it("names a message that is too large once it is decompressed, and skips it on request", async () => {
+    const load = await topic();
+    await load.arrive(1);
+    const { Producer } = createRequire(join(kafkaFolder, "package.json"))("@platformatic/kafka");
+    const producer = new Producer({ clientId: "test", bootstrapBrokers: [cluster.brokers("PLAINTEXT")] });
+    await producer.send({
+      compression: "zstd",
+      messages: [{ topic: load.topic, value: Buffer.alloc(257 << 20, " ") }],
+    });
+    await producer.close();
+    await load.arrive(1);
+    await load.fails(new RegExp(`RECORD_TOO_LARGE.*kafka:${load.topic}/0 offset 1: .*skip bad records`));
+    expect(await load.run("--skip-bad-records", "1")).toMatchObject({ skippedRecords: 1 });
+    expect([load.ids(), load.rows("_skipped")]).toMatchObject([[1, 2], [{ offset: 1 }]]);
   });
 
   it("warns of a misspelled optional field, but not of one that the messages merely lack", async () => {

@@ -49,7 +49,25 @@ export interface ClientPackage {
   readonly listOffsetsV5: {
     readonly api: Api<{
       readonly topics: readonly {
-        readonly partitions: readonly { readonly partitionIndex: number; readonly offset: bigint }[];
+        readonly partitions: readonly {
+          readonly partitionIndex: number;
+          readonly offset: bigint;
+          readonly leaderEpoch: number;
+        }[];
+      }[];
+    }>;
+  };
+  readonly offsetForLeaderEpochV3: {
+    readonly api: Api<{
+      readonly topics: readonly {
+        readonly partitions: readonly { readonly partition: number; readonly endOffset: bigint }[];
+      }[];
+    }>;
+  };
+  readonly describeConfigsV2: {
+    readonly api: Api<{
+      readonly results: readonly {
+        readonly configs: readonly { readonly name: string; readonly value: string | null }[];
       }[];
     }>;
   };

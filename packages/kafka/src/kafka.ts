@@ -19,10 +19,14 @@ import { messageBatches, type Reading, type TopicSplit } from "./message-batches
 import {
   beginningsOf,
   dividedRanges,
+  isSameTopic,
   positionAfter,
   rangesBetween,
   sumOf,
+  survivingPart,
   type TopicPosition,
+  type TopicState,
+  withReached,
 } from "./offset-ranges.js";
 import { type TopicSession, withTopic } from "./topic-session.js";
 
@@ -32,7 +36,7 @@ export interface KafkaOptions extends Pick<JsonLinesOptions, "dateFormat" | "lon
   readonly startAt?: Date | undefined;
   /** The most offsets that one run reads, divided among the partitions. Default: no limit. */
   readonly maxMessages?: number | undefined;
-  /** Goes on with a warning if the topic has deleted messages that are not loaded, or was made anew. Default: the run fails. */
+  /** Goes on with a warning if the topic has lost messages or tombstones, or was made anew. Default: the run fails. */
   readonly skipLost?: boolean | undefined;
   /** The number of tasks. By default, each has 25,000 to 500,000 offsets. */
   readonly splits?: number | undefined;
@@ -173,36 +177,58 @@ function listing(
     const ends = stable ?? (await session.offsets("stable"));
     return (await session.offsets(startAt)).map((offset, n) => (offset < 0 ? (ends[n] ?? 0) : offset));
   };
-  const position = ({ since, warn = warnJob }: SplitsContext): Promise<TopicPosition> =>
+  const tombstoneMsOf = async (session: TopicSession): Promise<number | undefined> =>
+    reading.as === "values" ? undefined : await session.tombstoneMs();
+  const position = ({ since: given, warn = warnJob }: SplitsContext): Promise<TopicPosition> =>
     withTopic(reading, async (session) => {
+      const [since, nowMs] = [given as TopicPosition | undefined, Date.now()];
       // In this order, no offset is beyond the next one. A partition that is added meanwhile waits for the next run.
-      const [start, stable, end] = [
-        await session.offsets("start"),
-        await session.offsets("stable"),
-        await session.offsets("end"),
-      ];
+      const [start, stable] = [await session.offsets("start"), await session.offsets("stable")];
+      const state = { topic, id: session.id, start, stable, ...(await session.ends()) };
       const begun = since === undefined && startAt !== undefined ? await begunOf(session, stable) : undefined;
-      const state = { topic, id: session.id, start, stable, end };
-      return positionAfter(since as TopicPosition | undefined, state, { begun, maxMessages, skipLost, warn });
+      const kept = since && (await surviving(session, since, state));
+      const until = positionAfter(since, state, { kept, begun, maxMessages, skipLost, warn });
+      const tombstoneMs = await tombstoneMsOf(session);
+      return tombstoneMs === undefined ? until : withReached([since, until], { stable, nowMs, tombstoneMs });
     });
   return {
     position,
-    splits: ({ since, until, warn = warnJob }: SplitsContext) =>
+    splits: ({ warn = warnJob, ...context }: SplitsContext) =>
       withTopic(reading, async (session): Promise<TopicSplit[]> => {
-        const state = { topic, id: session.id, start: await session.offsets("start") };
-        const ranges = rangesBetween([since, until] as [TopicPosition | undefined, TopicPosition], state, {
-          skipLost,
-          warn,
-        });
-        return dividedRanges(ranges, count).map((own) => ({ id: session.id, ranges: own }));
+        const [since, until] = [context.since as TopicPosition | undefined, context.until as TopicPosition];
+        const state = {
+          topic,
+          id: session.id,
+          start: await session.offsets("start"),
+          ...(await session.ends()),
+        };
+        const ranges = rangesBetween(
+          [since && (await surviving(session, since, state)), until, await surviving(session, until, state)],
+          state,
+          { skipLost, warn },
+        );
+        const reached = since && isSameTopic(since.id, until.id) ? since.reached : undefined;
+        const tombstoneMs = reached && (await tombstoneMsOf(session));
+        const expiry = tombstoneMs !== undefined && { tombstonesExpireMs: reached!.timeMs + tombstoneMs };
+        return dividedRanges(ranges, count).map((own) => ({ id: session.id, ranges: own, ...expiry }));
       }),
     waiting: ({ since }) =>
       withTopic(reading, async (session) => {
         const start = await session.offsets("start");
         const first = since === undefined ? await begunOf(session) : start;
-        const from = beginningsOf(since as TopicPosition | undefined, { id: session.id, first });
-        const end = await session.offsets("end");
-        return sumOf(start.map((oldest, n) => Math.max(0, end[n]! - Math.max(oldest, from[n]!))));
+        const state = { id: session.id, ...(await session.ends()) };
+        const kept =
+          since === undefined ? undefined : await surviving(session, since as TopicPosition, state);
+        const from = beginningsOf(kept, { id: session.id, first });
+        return sumOf(start.map((oldest, n) => Math.max(0, state.end[n]! - Math.max(oldest, from[n]!))));
       }),
   };
+}
+
+function surviving(
+  session: TopicSession,
+  position: TopicPosition,
+  state: Pick<TopicState, "id" | "end" | "epochs">,
+): Promise<TopicPosition> {
+  return survivingPart(position, state, (epochs) => session.epochEnds(epochs));
 }

@@ -3,12 +3,14 @@ import { isUtf8 } from "node:buffer";
 import { FanfoldError, type MessageBatch, type Warn } from "@fanfold/job";
 import { committedBatches } from "./committed-batches.js";
 import { isSameTopic, type OffsetRange } from "./offset-ranges.js";
-import { MessageCursor } from "./record-batches.js";
+import { batchBytesMax, MessageCursor, recordsOf, type StoredBatch } from "./record-batches.js";
 import { type TopicName, TopicSession } from "./topic-session.js";
 
 export interface TopicSplit {
   readonly id: string;
   readonly ranges: readonly OffsetRange[];
+  /** From this time on, compaction may have removed tombstones that the outputs need. */
+  readonly tombstonesExpireMs?: number;
 }
 
 export interface Reading extends TopicName {
@@ -21,7 +23,7 @@ const batchBytes = 64 * 1024;
 
 export async function* messageBatches(
   reading: Reading,
-  { id, ranges }: TopicSplit,
+  { id, ranges, tombstonesExpireMs }: TopicSplit,
   warn: Warn,
 ): AsyncGenerator<MessageBatch> {
   const session = await TopicSession.open(reading, true);
@@ -32,11 +34,17 @@ export async function* messageBatches(
         `The Kafka topic ${reading.topic} was deleted and made anew during the run.`,
       );
   };
+  const rules = { skipLost: reading.skipLost, warn, tombstonesExpireMs };
   try {
     checkId();
     for (const range of ranges)
-      for await (const stored of committedBatches(session, range, { skipLost: reading.skipLost, warn })) {
-        const cursor = new MessageCursor(stored, session.client);
+      for await (const stored of committedBatches(session, range, rules)) {
+        const records = recordsOf(stored, session.client);
+        if (records === undefined) {
+          yield tooLarge(stored, range, reading);
+          continue;
+        }
+        const cursor = new MessageCursor(stored, records);
         for (
           let batch = nextBatch(cursor, range, reading, warn);
           batch;
@@ -50,6 +58,28 @@ export async function* messageBatches(
   } finally {
     session.close();
   }
+}
+
+/** Makes each offset of a batch a bad record, so that a job which skips them lists all that it has left out. */
+function tooLarge(
+  { firstOffset, lastOffset }: StoredBatch,
+  [partition, from, to]: OffsetRange,
+  { topic }: Reading,
+): MessageBatch {
+  const [first, end] = [Math.max(from, firstOffset), Math.min(to, lastOffset + 1)];
+  const offsets = Array.from({ length: end - first }, (_, n) => first + n);
+  const none = offsets.map(() => -1);
+  const reason = `its batch is over ${batchBytesMax} bytes when decompressed. To go on without it, skip bad records`;
+  return {
+    path: `kafka:${topic}/${partition}`,
+    offsets,
+    bytes: new Uint8Array(),
+    starts: none,
+    ends: none,
+    recordOf: (_index, _value, problem) => {
+      throw problem(reason, "RECORD_TOO_LARGE");
+    },
+  };
 }
 
 function nextBatch(

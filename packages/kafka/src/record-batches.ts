@@ -1,4 +1,5 @@
 /** Decodes Kafka's record batches (https://kafka.apache.org/documentation/#recordbatch). */
+import zlib from "node:zlib";
 import { FanfoldError } from "@fanfold/job";
 import type { ClientPackage } from "./client-package.js";
 
@@ -7,6 +8,8 @@ export interface StoredBatch {
   readonly firstOffset: number;
   /** Compaction may have removed the message with this offset. */
   readonly lastOffset: number;
+  /** The number of messages that it still has. */
+  readonly count: number;
   readonly producer: bigint;
   readonly isTransactional: boolean;
   /** Set for the marker that ends a transaction. */
@@ -52,6 +55,7 @@ export function batchesIn(all: Buffer, { crc32c }: ClientPackage): StoredBatch[]
       bytes,
       firstOffset,
       lastOffset: firstOffset + bytes.readInt32BE(at.lastDelta),
+      count: bytes.readInt32BE(at.count),
       producer: bytes.readBigInt64BE(at.producer),
       isTransactional: (attributes & bits.isTransactional) !== 0,
       isControl: (attributes & bits.isControl) !== 0,
@@ -59,6 +63,57 @@ export function batchesIn(all: Buffer, { crc32c }: ClientPackage): StoredBatch[]
     start = end;
   }
   return batches;
+}
+
+/** The limit of an input record. A few kilobytes can decompress to gigabytes. */
+export const batchBytesMax: number = 256 * 1024 * 1024;
+const codecIds = { gzip: 1, lz4: 3, zstd: 4 } as const;
+
+/** Returns the decompressed messages of a batch; undefined if they have more than `bytesMax`. */
+export function recordsOf(
+  { bytes, firstOffset, count }: StoredBatch,
+  { compressionsAlgorithmsByBitmask: codecs }: Pick<ClientPackage, "compressionsAlgorithmsByBitmask">,
+  bytesMax: number = batchBytesMax,
+): Buffer | undefined {
+  const [id, stored] = [
+    count === 0 ? 0 : bytes.readInt16BE(at.attributes) & bits.codec,
+    bytes.subarray(at.records),
+  ];
+  // The client's codecs take no limit. Snappy needs none beforehand, because it expands at most 22 times.
+  if (id === codecIds.gzip || id === codecIds.zstd)
+    try {
+      return (id === codecIds.gzip ? zlib.gunzipSync : zlib.zstdDecompressSync)(stored, {
+        maxOutputLength: bytesMax,
+      });
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === "ERR_BUFFER_TOO_LARGE") return undefined;
+      throw error;
+    }
+  // This is an estimate, so the exact size decides near the limit.
+  if (id === codecIds.lz4 && lz4BytesMost(stored) > 2 * bytesMax) return undefined;
+  const plain = codecs[id]?.decompressSync(stored);
+  if (plain === undefined)
+    throw new FanfoldError(
+      "INPUT_UNSUPPORTED",
+      `The Kafka batch at offset ${firstOffset} has an unknown compression.`,
+    );
+  return plain.byteLength > bytesMax
+    ? undefined
+    : Buffer.from(plain.buffer, plain.byteOffset, plain.byteLength);
+}
+
+/** Returns the size of an LZ4 frame if all its blocks are full, as all but the last usually are. A byte expands to at most 255. */
+function lz4BytesMost(frame: Buffer): number {
+  const [flags = 0, sizes = 0] = frame.subarray(4);
+  const [blockBytes, checksumBytes] = [4 ** (4 + ((sizes >> 4) & 7)), flags & 16 ? 4 : 0];
+  let total = 0;
+  for (let start = 7 + (flags & 8) + (flags & 1) * 4; start + 4 <= frame.length;) {
+    const length = frame.readUInt32LE(start) & 0x7fff_ffff;
+    if (length === 0) break;
+    total += Math.min(blockBytes, 255 * length);
+    start += 4 + length + checksumBytes;
+  }
+  return total;
 }
 
 /** Steps through the messages of a batch. Their parts are positions in `bytes`, and a start of -1 means null. */
@@ -79,20 +134,11 @@ export class MessageCursor {
   #left: number;
   #at = 0;
 
-  constructor(
-    { bytes, firstOffset }: StoredBatch,
-    { compressionsAlgorithmsByBitmask: codecs }: ClientPackage,
-  ) {
-    const [attributes, stored] = [bytes.readInt16BE(at.attributes), bytes.subarray(at.records)];
-    this.#left = bytes.readInt32BE(at.count);
-    const codec = codecs[this.#left === 0 ? 0 : attributes & bits.codec];
-    if (codec === undefined)
-      throw new FanfoldError(
-        "INPUT_UNSUPPORTED",
-        `The Kafka batch at offset ${firstOffset} has an unknown compression.`,
-      );
-    const plain = codec.decompressSync(stored);
-    this.bytes = Buffer.from(plain.buffer, plain.byteOffset, plain.byteLength);
+  /** @param records the result of `recordsOf` */
+  constructor({ bytes, firstOffset, count }: StoredBatch, records: Buffer) {
+    const attributes = bytes.readInt16BE(at.attributes);
+    this.#left = count;
+    this.bytes = records;
     this.#firstOffset = firstOffset;
     this.#baseMs = Number(bytes.readBigInt64BE(at.baseTime));
     this.#appendMs = attributes & bits.hasAppendTime ? Number(bytes.readBigInt64BE(at.maxTime)) : undefined;

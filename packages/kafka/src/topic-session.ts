@@ -22,6 +22,9 @@ const timeouts = { connectTimeout: 5_000, requestTimeout: 15_000 } as const;
 const patienceMs = 20_000;
 const pauseMs = { first: 50, most: 1_000 } as const;
 const [metadataKey, fetchKey] = [3, 1];
+const topicResource = 2;
+/** The default of `delete.retention.ms`. */
+const tombstoneMsDefault = 24 * 3_600_000;
 
 export class TopicSession {
   readonly client: ClientPackage;
@@ -64,29 +67,93 @@ export class TopicSession {
   }
 
   /** Returns an offset for each partition. */
-  offsets(kind: OffsetKind): Promise<number[]> {
-    const timestamp = typeof kind === "object" ? BigInt(kind.getTime()) : kind === "start" ? -2n : -1n;
+  async offsets(kind: OffsetKind): Promise<number[]> {
+    return (await this.#listed(kind)).map(({ offset }) => offset);
+  }
+
+  /** Returns the end of each partition, and the epoch of the leader that has reported it. */
+  async ends(): Promise<{ readonly end: number[]; readonly epochs: number[] }> {
+    const listed = await this.#listed("end");
+    return { end: listed.map(({ offset }) => offset), epochs: listed.map(({ epoch }) => epoch) };
+  }
+
+  /** Returns by partition the offset at which the log has left the given epoch of its leader (KIP-320); -1 if that is unknown. */
+  epochEnds(epochs: ReadonlyMap<number, number>): Promise<number[]> {
+    return this.#fromLeaders(
+      (partition) => epochs.has(partition),
+      async (connection, own) => {
+        const partitions = own.map((partitionIndex) => ({
+          partitionIndex,
+          currentLeaderEpoch: -1,
+          leaderEpoch: epochs.get(partitionIndex),
+        }));
+        const { api } = this.client.offsetForLeaderEpochV3;
+        const { topics } = await api.async(connection, -1, [{ name: this.topic, partitions }]);
+        return topics[0]!.partitions.map(({ partition, endOffset }) => [partition, Number(endOffset)]);
+      },
+    );
+  }
+
+  /** Returns how long the topic keeps a tombstone at least; undefined if it is not compacted. */
+  tombstoneMs(): Promise<number | undefined> {
+    const configurationKeys = ["cleanup.policy", "delete.retention.ms"];
+    const resources = [{ resourceType: topicResource, resourceName: this.topic, configurationKeys }];
     return this.#retried(async () => {
-      const { partitions } = this.#metadata!.topics[0]!;
-      const offsets: number[] = [];
+      const connection = await this.#leaderOf(0);
+      const configs = await this.client.describeConfigsV2.api.async(connection, resources).then(
+        ({ results }) => results[0]?.configs,
+        (error: unknown) => (isTransient(error) ? Promise.reject(error) : undefined),
+      );
+      // Reading a topic needs no right to see its settings. A gap then shows that it is compacted.
+      const [policy = "compact", keptMs = tombstoneMsDefault] = configurationKeys.map(
+        (key) => configs?.find(({ name }) => name === key)?.value ?? undefined,
+      );
+      return policy.includes("compact") ? Number(keptMs) : undefined;
+    });
+  }
+
+  #listed(kind: OffsetKind): Promise<{ readonly offset: number; readonly epoch: number }[]> {
+    const timestamp = typeof kind === "object" ? BigInt(kind.getTime()) : kind === "start" ? -2n : -1n;
+    return this.#fromLeaders(
+      () => true,
+      async (connection, own) => {
+        const partitions = own.map((partitionIndex) => ({
+          partitionIndex,
+          currentLeaderEpoch: -1,
+          timestamp,
+        }));
+        const { api } = this.client.listOffsetsV5;
+        const { topics } = await api.async(connection, -1, kind === "end" ? 0 : 1, [
+          { name: this.topic, partitions },
+        ]);
+        return topics[0]!.partitions.map(({ partitionIndex, offset, leaderEpoch }) => [
+          partitionIndex,
+          { offset: Number(offset), epoch: leaderEpoch },
+        ]);
+      },
+    );
+  }
+
+  /** Asks each leader about its wanted partitions, and returns the answers by partition. */
+  #fromLeaders<T>(
+    isWanted: (partition: number) => boolean,
+    ask: (connection: Connection, partitions: readonly number[]) => Promise<(readonly [number, T])[]>,
+  ): Promise<T[]> {
+    return this.#retried(async () => {
+      const wanted = this.#metadata!.topics[0]!.partitions.filter(({ partitionIndex }) =>
+        isWanted(partitionIndex),
+      );
+      const answers: T[] = [];
       const ofLeader = async (leader: number): Promise<void> => {
-        const asked = partitions
+        const own = wanted
           .filter(({ leaderId }) => leaderId === leader)
-          .map(({ partitionIndex }) => ({ partitionIndex, currentLeaderEpoch: -1, timestamp }));
-        const connection = await this.#leaderOf(asked[0]!.partitionIndex);
-        const topics = [{ name: this.topic, partitions: asked }];
-        const answer = await this.client.listOffsetsV5.api.async(
-          connection,
-          -1,
-          kind === "end" ? 0 : 1,
-          topics,
-        );
-        for (const { partitionIndex, offset } of answer.topics[0]!.partitions)
-          offsets[partitionIndex] = Number(offset);
+          .map(({ partitionIndex }) => partitionIndex);
+        for (const [partition, answer] of await ask(await this.#leaderOf(own[0]!), own))
+          answers[partition] = answer;
       };
-      await Promise.all([...new Set(partitions.map(({ leaderId }) => leaderId))].map(ofLeader));
-      if (Object.keys(offsets).length < partitions.length) throw new Error("an answer lacks partitions");
-      return offsets;
+      await Promise.all([...new Set(wanted.map(({ leaderId }) => leaderId))].map(ofLeader));
+      if (Object.keys(answers).length < wanted.length) throw new Error("an answer lacks partitions");
+      return answers;
     });
   }
 

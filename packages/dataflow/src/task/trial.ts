@@ -204,6 +204,7 @@ export function isBadRecord(error: unknown): error is FanfoldError {
 
 const badRecordCodes: ReadonlySet<string> = new Set([
   "RECORD_MALFORMED",
+  "RECORD_TOO_LARGE",
   "INPUT_ENCODING",
   "USER_CODE_FAILED",
   "KEY_UNSUPPORTED",

@@ -22,7 +22,7 @@ import { isMalformed } from "../text/malformed.js";
 import { absentJsonFields } from "./absent-fields.js";
 import { bigintsFor, declaredValues, rounded } from "./json-lines.js";
 
-type Problem = (reason: string) => FanfoldError;
+type Problem = (reason: string, code?: "RECORD_TOO_LARGE") => FanfoldError;
 type Parser = (text: string, isPlain: boolean, problem: Problem) => unknown;
 
 export class MessageRecords implements RecordSource {
@@ -58,10 +58,10 @@ export class MessageRecords implements RecordSource {
     // The bytes between the values may look like anything, so this can only prove that all numbers are plain.
     const isPlain = parse !== undefined && hasPlainNumbers(bytes, bytes.length);
     let index = 0;
-    const problem: Problem = (reason) => {
+    const problem: Problem = (reason, code) => {
       const offset = offsets[index]!;
       const message = `the message at ${recordPlace(path, offset)}: ${reason}`;
-      return new FanfoldError("RECORD_MALFORMED", message, { details: { path, offset } });
+      return new FanfoldError(code ?? "RECORD_MALFORMED", message, { details: { path, offset } });
     };
     for (; index < offsets.length; index += 1) {
       try {
@@ -71,7 +71,10 @@ export class MessageRecords implements RecordSource {
         records.push(recordOf === undefined ? value : recordOf(index, value, problem));
         kept.push(offsets[index]!);
       } catch (error) {
-        if (this.#request.skipsMalformed !== true || !isMalformed(error)) throw error;
+        // Unlike a line, a message that is too large does not hide where the next one begins.
+        const isBad =
+          error instanceof FanfoldError && (error.code === "RECORD_TOO_LARGE" || isMalformed(error));
+        if (this.#request.skipsMalformed !== true || !isBad) throw error;
         malformed.push(error);
       }
     }

@@ -14,7 +14,11 @@ export interface MessageBatch {
   readonly ends: readonly number[];
   /** Makes the record of a message from its parsed value, or throws a `problem`. By default, the record is that value. */
   readonly recordOf?:
-    | ((index: number, value: unknown, problem: (reason: string) => FanfoldError) => unknown)
+    | ((
+        index: number,
+        value: unknown,
+        problem: (reason: string, code?: "RECORD_TOO_LARGE") => FanfoldError,
+      ) => unknown)
     | undefined;
 }
 
