@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, symlinkSync } from "node:fs";
+import { mkdirSync, readdirSync, symlinkSync, utimesSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { FanfoldError } from "@fanfold/job";
 import { atOnce } from "@fanfold/stores";
@@ -6,6 +6,7 @@ import { describe, expect, test } from "vitest";
 import { fileOf, temporaryFolder } from "../../formats/test/files.js";
 import { prepareAttemptOutputDir, prepareStaging, stagingDirOf } from "../src/index.js";
 import { checkTarget } from "../src/output/disk/output-target.js";
+import { stagedJobsOf } from "../src/output/disk/staging.js";
 
 const folder = temporaryFolder();
 
@@ -156,4 +157,19 @@ describe("the staging folder", () => {
     expect(prepareAttemptOutputDir(staging, 1, 2, 3)).toBe(dir);
     expect(readdirSync(dir)).toEqual([]);
   });
+});
+
+test("the probes of killed runs go after a day, unless they hold anything else", () => {
+  const out = join(folder, "probed", "out");
+  const probes = { old: "file", young: "file", moved: "part-00000.tsv" };
+  for (const parent of [out, dirname(out)])
+    for (const [name, file] of Object.entries(probes)) {
+      const probe = join(parent, `.fanfold-check-${name}`);
+      mkdirSync(probe, { recursive: true });
+      fileOf(probe, file, "x");
+      if (name !== "young") utimesSync(probe, 1, 1);
+    }
+  expect(atOnce(stagedJobsOf(out))).toEqual([]);
+  const kept = [".fanfold-check-moved", ".fanfold-check-young"];
+  expect([readdirSync(out).sort(), readdirSync(dirname(out)).sort()]).toEqual([kept, [...kept, "out"]]);
 });

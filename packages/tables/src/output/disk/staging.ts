@@ -27,6 +27,7 @@ import { makeFolders } from "./made-folders.js";
 import { isFixedInPlace, targetStats } from "./output-target.js";
 import { removeIfEmpty, renameIfAny } from "./raced-files.js";
 import { closeGates } from "./replaced-output.js";
+import { removeIfStale } from "./stale-probes.js";
 
 /**
  * Longer output names are hashed in the name of the staging folder, because file names are limited to 255
@@ -57,7 +58,7 @@ function besidePrefix(out: string): string {
   return `.${isShort ? name : createHash("sha256").update(name).digest("hex").slice(0, 32)}.fanfold-`;
 }
 
-/** Returns the jobs that have a staging folder for `out`, and removes the folders that were only partly removed. */
+/** Returns the jobs that have a staging folder for `out`, and removes stale probes and partly removed folders. */
 export function* stagedJobsOf(out: string): Steps<string[]> {
   const jobs: string[] = [];
   for (const [folder, prefix] of [
@@ -66,6 +67,7 @@ export function* stagedJobsOf(out: string): Steps<string[]> {
   ] as const) {
     for (const { name } of entriesIn(folder)) {
       yield;
+      if (name.startsWith(probePrefix)) removeIfStale(join(folder, name));
       if (!name.startsWith(prefix) || name === lockName || name.startsWith(probePrefix)) continue;
       if (name.endsWith(discardedSuffix)) yield* garbageRemoval(join(folder, name));
       else jobs.push(name.slice(prefix.length));
