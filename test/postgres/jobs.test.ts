@@ -219,6 +219,8 @@ describe.skipIf(!hasPostgres)("what a job says", () => {
     );
     const url = await run({ DATABASE_URL: `postgres://tester:${secret}@127.0.0.1:1/postgres` });
     expect(url).toContain("there is no PostgreSQL server at 127.0.0.1:1 (ECONNREFUSED)");
+    expect(url).toMatch(/OUTPUT_UNWRITABLE: .*check of sink/);
+    expect(url).not.toContain("another folder");
     const broken = await run({ DATABASE_URL: `postgres://tester:${secret}@:x:/` });
     expect(broken).toContain("the variable DATABASE_URL contains neither a URL such as");
     expect(`${refused}${url}${broken}`).not.toContain(secret);

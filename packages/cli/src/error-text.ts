@@ -61,8 +61,9 @@ function withNextStep(error: FanfoldError, frames: readonly string[] = []): stri
   return `${text}\nFinished work was not kept. To be able to continue after a failure, add --incremental, or use a persistent cluster: fanfold cluster up, then fanfold submit`;
 }
 
-/** Whether user code failed because a database or another service failed. A debugger would not help with such an error. */
+/** Whether a database or another service has failed. Neither a debugger nor another folder would help then. */
 function isOfService({ code, message }: FanfoldError): boolean {
+  if (code === "OUTPUT_UNWRITABLE") return ofServices.test(message);
   return code === "USER_CODE_FAILED" && (ofServices.test(message) || isTransientError(new Error(message)));
 }
 

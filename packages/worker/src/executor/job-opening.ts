@@ -12,6 +12,7 @@ import {
   extensionOf,
   FanfoldError,
   isPipeline,
+  isTransientError,
   type OutputOptions,
   type SinkState,
   type SourceFileContext,
@@ -274,7 +275,9 @@ export async function openJob({ sinks, sources }: Compiled, order: OpeningHere):
       else states[output] = await extension.open({ ...transaction, ...means }, order.loadsFiles === true);
     } catch (thrown) {
       const message = `check of sink "${output}" threw ${describeThrown(thrown)}`;
-      throw new FanfoldError("USER_CODE_FAILED", message, { cause: thrown });
+      // No code of the user runs in the check of a built-in sink.
+      const isOutage = extensionOf(sink) !== undefined && isTransientError(thrown);
+      throw new FanfoldError(isOutage ? "OUTPUT_UNWRITABLE" : "USER_CODE_FAILED", message, { cause: thrown });
     }
   }
   const splits: (readonly Split[] | null)[] = [];
