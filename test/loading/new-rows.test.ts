@@ -204,17 +204,11 @@ describe("newRows() of a custom source", () => {
         [2, 4],
       ],
     ]);
-    const limited = await saveAll(
-      project.out,
-      { all: from(newRows(source)).filter(Boolean).limit(1) },
-      { mode: "append" },
-    );
-    const top = await saveAll(
-      project.out,
-      { all: from(newRows(source)).sortBy("size", Number).limit(1) },
-      { mode: "append" },
-    );
-    expect([limited.warnings, top.warnings]).toEqual([[expect.stringContaining("count as loaded")], []]);
+    numbers.push(5, 6);
+    const limited = { all: from(newRows(source)).filter(Boolean).limit(1) };
+    await expectFailure(saveAll(project.out, limited, { mode: "append" }), "JOB_INVALID", "count as loaded");
+    await save();
+    expect(project.lines("all")).toEqual(numbers.map(String));
     expect(await from(source).toArray()).toEqual(numbers);
     await expectFailure(from(newRows(source)).toArray(), "USAGE", /newRows\(\) keeps its lists/);
   });

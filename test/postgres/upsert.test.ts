@@ -46,20 +46,20 @@ describe.skipIf(!hasPostgres)("a load into PostgreSQL", () => {
     }
   });
 
-  it("breaks ties whatever the order of the rows, and counts a missing version as the oldest", {
+  it("lets the later row win a tie, and counts a missing version as the oldest", {
     tags: "breadth",
   }, async () => {
     await server.query("CREATE TABLE t (id int PRIMARY KEY, updated int, title text)");
-    const tied = ["b", "c", "a"].map((title) => ({ id: 1, updated: 1, title }));
-    const others = [
+    const given = [
+      ...["b", "a", "c"].map((title) => ({ id: 1, updated: 1, title })),
       { id: 2, updated: 1, title: "x" },
       { id: 2, updated: 1, erased: true },
       { id: 3, updated: null, title: "none" },
     ];
-    for (const given of [[...tied, ...others], [...tied, ...others].toReversed()]) {
-      await writing(merged).runOn(given);
-      expect(rows()).toEqual(["1|1|c", "3||none"]);
-    }
+    await writing(merged).runOn(given.toReversed());
+    expect(rows()).toEqual(["1|1|b", "2|1|x", "3||none"]);
+    await writing(merged).runOn(given);
+    expect(rows()).toEqual(["1|1|c", "3||none"]);
     await writing(merged).runOn([
       { id: 1, updated: null, title: "stale" },
       { id: 3, updated: 0, title: "new" },

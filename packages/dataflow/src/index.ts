@@ -5,6 +5,7 @@ export {
   chainInputsOf,
   listingConditions,
   noteBundle,
+  orderTestOf,
   provideChains,
   timeUnitsOf,
 } from "@fanfold/planner";

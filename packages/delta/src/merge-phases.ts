@@ -19,7 +19,14 @@
  * The phases run as stages of the job. After a conflict, the worker that commits runs all but the first again (`table-merge.ts`).
  */
 import type { FieldBounds } from "@fanfold/formats";
-import { type ColumnSpec, compareKeys, FanfoldError, hashOf, isDateObject, type Key } from "@fanfold/job";
+import {
+  type ColumnSpec,
+  compareKeys,
+  FanfoldError,
+  isDateObject,
+  type Key,
+  tiedChangesProblem,
+} from "@fanfold/job";
 import {
   type Absence,
   absentInBoth,
@@ -45,6 +52,7 @@ import {
   type Summary,
 } from "./merge-task.js";
 import { inUtc } from "./partition-zones.js";
+import { digestOf } from "./row-digest.js";
 import type { Snapshot } from "./snapshot.js";
 import { paddedColumnsOf } from "./text-lengths.js";
 
@@ -87,14 +95,21 @@ async function changes(task: PhaseTask): Promise<void> {
   if (keys > 0) emit(null, { index, files: await writer.end(), summary } satisfies Changes);
 }
 
-/** Yields each key with its newest row. The keys in one group differ at most in final blanks. */
+interface Winner {
+  readonly key: unknown;
+  readonly change: Change;
+  /** Whether a different change is equally new, and no order decides. */
+  isTied: boolean;
+}
+
+/** Yields each key with its newest row. A shuffle keeps the order of a key's rows. The keys in one group differ at most in final blanks. */
 async function* newestChanges(
-  { groups, files: { columns }, snapshot }: PhaseTask,
+  { groups, files: { columns }, snapshot, isOrdered }: PhaseTask,
   see: (change: Change) => void,
 ): AsyncGenerator<readonly [key: unknown, change: Change]> {
   let padded: readonly string[] | undefined;
   for (const [unpadded, changes] of groups) {
-    const newest = new Map<string, readonly [key: unknown, change: Change]>();
+    const newest = new Map<string, Winner>();
     for (const change of changes as Iterable<Change>) {
       see(change);
       const cells = columns.keyCells(change);
@@ -108,28 +123,46 @@ async function* newestChanges(
           .map((part, at) => (hasPadding(part) ? `${at}:${part.length} ` : ""))
           .join("");
       }
-      const rival = newest.get(name)?.[1];
-      newest.set(name, [key, rival === undefined ? change : newerOf(columns, key, [rival, change])]);
+      const rival = newest.get(name);
+      const order = rival === undefined ? 1 : compareChanges(columns, key, [change, rival.change]);
+      if (order > 0 || (order === 0 && isOrdered)) newest.set(name, { key, change, isTied: false });
+      else if (order === 0)
+        rival!.isTied ||= digestOf(change.slice(0, 2)) !== digestOf(rival!.change.slice(0, 2));
     }
-    for (const each of newest.values()) yield each;
+    for (const { key, change, isTied } of newest.values()) {
+      // A tie matters only if no later change is newer.
+      if (isTied)
+        throw refusal(
+          tiedChangesProblem(
+            shownKey(columns, key),
+            columns.newer.map(({ name }) => name),
+          ),
+        );
+      yield [key, change];
+    }
   }
 }
 
-/** Among rows of the same age, a deletion wins, and otherwise the row with the greater hash, whatever their order. */
-function newerOf(columns: MergeColumns, key: unknown, [one, other]: readonly [Change, Change]): Change {
-  const { newer, key: names } = columns.upsert;
-  const rankOf = ([isDeletion, cells]: Change): Key => {
-    const rank = columns.rankOf(
-      cells[isDeletion ? names.length : columns.fields.findIndex(({ name }) => name === newer)],
-    );
-    return [rank as Key, isDeletion, hashOf(cells, 1), hashOf(cells, 2)];
-  };
-  if (newer === undefined) {
-    const shown = [key].flat().map((part) => (isDateObject(part) ? part.toISOString() : String(part)));
-    const message = `delta(): several rows have the key (${names.join(", ")})=(${shown.join(", ")}). Keep one row per key${columns.upsert.mode === "sync" ? "" : ", or say with newer which one wins"}`;
-    throw new FanfoldError("VALUE_UNSUPPORTED", message, { details: { retry: "never" } });
-  }
-  return compareKeys(rankOf(other), rankOf(one)) > 0 ? other : one;
+/** Compares two changes of one key by `newer`. @throws `VALUE_UNSUPPORTED` without that option */
+function compareChanges(
+  columns: MergeColumns,
+  key: unknown,
+  [one, other]: readonly [Change, Change],
+): number {
+  if (columns.newer.length > 0)
+    return compareKeys(columns.rankOfChange(one) as Key, columns.rankOfChange(other) as Key);
+  throw refusal(
+    `several rows have the key ${shownKey(columns, key)}. Keep one row per key${columns.upsert.mode === "sync" ? "" : ", or say with newer which one wins"}`,
+  );
+}
+
+function shownKey({ upsert }: MergeColumns, key: unknown): string {
+  const shown = [key].flat().map((part) => (isDateObject(part) ? part.toISOString() : String(part)));
+  return `(${upsert.key.join(", ")})=(${shown.join(", ")})`;
+}
+
+function refusal(problem: string): FanfoldError {
+  return new FanfoldError("VALUE_UNSUPPORTED", `delta(): ${problem}`, { details: { retry: "never" } });
 }
 
 async function chooseFiles({
@@ -230,7 +263,6 @@ function unpaddedBounds(bounds: FieldBounds): FieldBounds {
 
 async function readKeys({ groups, emit, files }: PhaseTask): Promise<void> {
   const { columns } = files;
-  const { newer } = columns.upsert;
   for (const [, shares] of groups) {
     for (const { summary, outcomes, isContested, padded = [] } of shares as Iterable<Share>) {
       const keyOf = columns.storedKeys(padded);
@@ -254,7 +286,7 @@ async function readKeys({ groups, emit, files }: PhaseTask): Promise<void> {
             const key = keyOf(row);
             const mayMatch = key !== undefined && (!isStored || mayHaveKey(summary, key));
             if (!mayMatch && !contents?.mayBeSynced(row)) continue;
-            const rank = newer === undefined ? null : columns.rankOf(row[newer]);
+            const rank = columns.rankOf(row);
             const place = [number, batch.offsetOf(index), isStored, rank] as const;
             if (isWatched)
               emit(key ?? null, [

@@ -13,6 +13,8 @@ export interface PhaseTask {
   readonly partitions: number;
   rest(): Promise<void> | undefined;
   readonly files: MergeFiles;
+  /** Whether the later of two changes with equal `newer` wins. */
+  readonly isOrdered?: boolean;
   readonly skipped: SkippedInput | undefined;
   /** Returns the version to merge into; undefined if none of its rows stay anyway. */
   snapshot(): Promise<Snapshot | undefined>;

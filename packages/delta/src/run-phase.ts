@@ -15,7 +15,7 @@ import { layoutOf } from "./table-layout.js";
 
 export async function runPhase(
   { out, jobId, options }: MergingJob,
-  { phase, output, writer }: MergeStep,
+  { phase, output, writer, isOrdered = false }: MergeStep,
   task: Omit<PhaseTask, "files" | "snapshot" | "skipped"> & Workplace,
 ): Promise<void> {
   const { basis, force, skipped } = options;
@@ -33,7 +33,7 @@ export async function runPhase(
   );
   const files = new MergeFiles({ root, jobId, columns }, task);
   const count: PhaseTask["count"] = (name, rows) => task.count(counterOf(output, name), rows);
-  await phases[phase as keyof typeof phases]({ ...task, count, files, snapshot, skipped }).finally(() =>
-    files.close(),
+  await phases[phase as keyof typeof phases]({ ...task, count, files, snapshot, skipped, isOrdered }).finally(
+    () => files.close(),
   );
 }

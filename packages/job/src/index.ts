@@ -216,6 +216,7 @@ export {
   mergeModeOf,
   mergeOptionsProblem,
   syncOfNewFilesProblem,
+  tiedChangesProblem,
   withoutUnusable,
 } from "./formats/merge-options.js";
 export { type MessageBatch, type MessageFormat, recordPlace } from "./formats/messages.js";

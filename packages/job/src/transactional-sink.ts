@@ -67,6 +67,8 @@ export interface LoadingTransaction extends SinkTransaction {
   readonly sources?: readonly SourceSpec[];
   /** The units of the fields that the plan knows to be exact times. */
   readonly timeUnits?: ReadonlyMap<string, ExactTimeType> | undefined;
+  /** Whether the plan gives an order to the rows that are equal in these fields. */
+  readonly isOrderedWithin?: ((fields: readonly string[]) => boolean) | undefined;
   /** Adds a warning to the job. Commands and workers before 0.7.0 do not provide it. */
   readonly warn?: SinkWarn;
 }
@@ -87,7 +89,7 @@ export interface PipelinedContext extends SourceContext {
 
 export interface PipelinedTransaction
   extends SinkTransaction,
-    Pick<LoadingTransaction, "timeUnits">,
+    Pick<LoadingTransaction, "timeUnits" | "isOrderedWithin">,
     Required<Pick<PipelinedContext, "pagedReads">> {
   readonly signal: { throwIfAborted(): void };
   readonly warn: SinkWarn;
@@ -107,8 +109,15 @@ export interface SinkFlow {
 export interface SinkExtension {
   /** The fields that the sink was told to write. */
   readonly columns?: readonly string[] | undefined;
-  /** The fields that the options of an upsert name, for the planner to check. */
-  readonly upsert?: Readonly<Record<"newer" | "deleteIf", string | undefined>>;
+  /** The options of a merge, for the planner to check. */
+  readonly upsert?:
+    | {
+        readonly newer?: string | readonly string[] | undefined;
+        readonly deleteIf?: string | undefined;
+        readonly within?: string | readonly string[] | undefined;
+        readonly wholeGroups?: boolean | undefined;
+      }
+    | undefined;
   /** Set if rows are merged by key, so that a repeat adds none. */
   readonly isKeyed?: boolean;
   /** Set if the table keeps only the rows of the job. */

@@ -50,7 +50,7 @@ export { type OuterPath, type OuterUses, outerUsesOf } from "./outer-uses.js";
 export { isPersisted, nameOf, type PipelineSteps, type Step, type StepOutput } from "./pipeline-steps.js";
 export { planOf } from "./plan-of.js";
 export { planWarnings } from "./plan-warnings.js";
-export { isInInputOrder, pathToSameGroups } from "./row-order.js";
+export { isInInputOrder, orderTestOf, pathToSameGroups } from "./row-order.js";
 export { knownRules } from "./rules/known-rules.js";
 export type { Rule } from "./rules/rule.js";
 export { conditionsOnFiles, listingConditions } from "./rules/skip-data.js";

@@ -13,6 +13,36 @@ export function isInInputOrder({ steps }: PipelineSteps, id: number): boolean {
 }
 
 /**
+ * Whether rows that are equal in `fields` have an order that means something: that of files, of a source, or of a sort by a further
+ * field. The rows of a table have none, because a compaction or an update moves them.
+ */
+export function isOrderedWithin(
+  pipeline: Pick<PipelineSteps, "steps" | "sources">,
+  id: number,
+  fields: readonly string[],
+): boolean {
+  const { steps, sources } = pipeline;
+  const originOf = (last: Step): Step => {
+    let step = last;
+    while (kindOf(step).rows?.keepsOrder || step.type === "limit") step = inputOf(steps, step);
+    return step;
+  };
+  let step = originOf(steps[id]!);
+  if (step.type === "orderBy" && step.fields.some((field) => !fields.includes(field))) return true;
+  // A sort keeps equal rows in the order of its input.
+  if (step.type === "orderBy" || step.type === "sortBy") step = originOf(inputOf(steps, step));
+  if (step.type !== "input") return false;
+  const { reader } = sources[step.source]!;
+  return reader.kind === "source" ? !reader.isUnordered && !reader.file : reader.table === undefined;
+}
+
+/** Returns `isOrderedWithin` for the rows of an output, whose sink may learn its key only from the server. */
+export function orderTestOf(pipeline: PipelineSteps, output: string): (fields: readonly string[]) => boolean {
+  const of = pipeline.outputs.find(({ name }) => name === output)?.of;
+  return (fields) => of !== undefined && isOrderedWithin(pipeline, of, fields);
+}
+
+/**
  * The order of a step's rows. `defined`: that of the input, of a sort or of a seed. `groups`: only rows with equal `keys` have such an
  * order. `none`: it depends on how the job runs. `unknown`: a user's function or a loop decides.
  */

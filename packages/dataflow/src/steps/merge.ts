@@ -12,11 +12,11 @@ export const merge: OperatorKind<StepOf<"merge">> = {
     if (step.phase !== "changes") return ofPairs(emit);
     // Without a table, as in `testJob`, there is nothing to merge into.
     const pairOf = task.merges?.pairOf(step);
-    const { newer } = step.writer.table!.upsert!;
+    const { newer = [] } = step.writer.table!.upsert!;
     // The builder has checked the fields that it knows.
     const { schema, mayHaveMoreFields, listed } = pipeline.steps[step.of]!;
     const isChecked = listed?.isComplete ?? (schema !== undefined && !mayHaveMoreFields);
-    const probes = newer === undefined || isChecked ? [] : [{ field: newer, isError: false }];
+    const probes = isChecked ? [] : [newer].flat().map((field) => ({ field, isError: false }));
     const check = new FieldCheck(task.observer, `newer of the output ${step.output}`, probes);
     return {
       push(row) {

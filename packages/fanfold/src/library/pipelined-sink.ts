@@ -8,7 +8,7 @@ import {
   type SinkFlow,
   sinkWarner,
 } from "@fanfold/job";
-import { timeUnitsOf } from "@fanfold/planner";
+import { orderTestOf, timeUnitsOf } from "@fanfold/planner";
 import { decodeValue, encodeValue, type SinkFactory } from "@fanfold/records";
 import type { PlannedChains } from "./chain-plan.js";
 import type { RunScope } from "./run-scope.js";
@@ -34,9 +34,12 @@ export function pipelinedSinkOf(
   if (steps.some((step) => step.type === "verdict" && !step.warns)) return undefined;
   if (spec.plan.stages.filter((stage) => stage.steps?.outputs.includes(output)).length > 1) return undefined;
   const { signal, warn } = scope;
-  const timeUnits = timeUnitsOf(code.pipeline!, output);
+  const planned = {
+    timeUnits: timeUnitsOf(code.pipeline!, output),
+    isOrderedWithin: orderTestOf(code.pipeline!, output),
+  };
   return new PipelinedSink(output, scope, (first) =>
-    flow({ ...run, jobName: spec.name, output, params, timeUnits, signal, warn: sinkWarner(warn) }, first),
+    flow({ ...run, jobName: spec.name, output, params, ...planned, signal, warn: sinkWarner(warn) }, first),
   );
 }
 

@@ -35,9 +35,15 @@ export interface DeltaOptions<F extends NestedColumns> {
   readonly eraseMissing?: boolean;
   /**
    * With `upsert` or `update`: a stored row is replaced or deleted only if this column of the new row is not smaller. Among the job's
-   * rows with one key, the greatest wins. Without it, a repeated key fails the job.
+   * rows with one key, the greatest wins. A list is compared column by column. In a tie, the later row of a file or a source wins, and
+   * different rows without an order fail the job. Without `newer`, a repeated key fails the job.
    */
-  readonly newer?: keyof F & string;
+  readonly newer?: (keyof F & string) | readonly (keyof F & string)[];
+  /**
+   * With `upsert` or `update` in a job of `newFiles()` or `newRows()`: states that the aggregates of a run are complete, because no group
+   * spans two runs. Without it, such a plan is refused, since its results would replace those of earlier runs.
+   */
+  readonly wholeGroups?: boolean;
   /** With `upsert` or `update`: a boolean field of the rows that is not stored. A row in which it is true deletes its key. */
   readonly deleteIf?: string;
   /** Writing: adds the optional columns, and optional fields of structs, that the table lacks. */
@@ -68,6 +74,7 @@ const deltaOptions: OptionNames<DeltaOptions<NestedColumns>> = {
   keepIfSkipped: [],
   eraseMissing: [],
   newer: ["sequenceBy"],
+  wholeGroups: [],
   deleteIf: ["deleteWhen"],
   addColumns: ["mergeSchema"],
   compact: ["optimize", "autoCompact"],
@@ -175,18 +182,19 @@ function upsertOf(options: GivenOptions, fields: readonly ColumnSpec[]): UpsertS
   const [key, within] = [mode === undefined ? [] : [options[mode]!].flat(), [options.within ?? []].flat()];
   if (key.length === 0 || key.some((name) => typeof name !== "string") || new Set(key).size < key.length)
     throw formatInvalid(`delta: ${mode ?? "upsert"} must name each column of the key once, as in ["id"]`);
+  const versions = newer === undefined ? [] : [newer].flat();
   for (const [option, name] of [
     ...key.map((name) => [mode, name]),
     ...within.map((name) => ["within", name]),
-    ...(newer === undefined ? [] : [["newer", newer]]),
+    ...versions.map((name) => ["newer", name]),
   ]) {
     const field = fields.find((each) => each.name === name);
     if (field === undefined) throw formatInvalid(`delta: ${option} has "${name}", which is not in fields`);
     if (nestingOf(field) !== undefined)
       throw formatInvalid(`delta: ${option} has "${name}", which is nested`);
   }
-  if (newer !== undefined && key.includes(newer))
-    throw formatInvalid(`delta: newer has "${newer}", which is part of the key`);
+  const inKey = versions.find((name) => key.includes(name));
+  if (inKey !== undefined) throw formatInvalid(`delta: newer has "${inKey}", which is part of the key`);
   if (
     deleteIf !== undefined &&
     (typeof deleteIf !== "string" || fields.some(({ name }) => name === deleteIf))
@@ -194,13 +202,14 @@ function upsertOf(options: GivenOptions, fields: readonly ColumnSpec[]): UpsertS
     throw formatInvalid("delta: deleteIf must name a field that is not in fields, because it is not stored");
   return {
     key,
-    ...(newer !== undefined && { newer }),
+    ...(newer !== undefined && { newer: versions.length === 1 ? versions[0]! : versions }),
     ...(deleteIf !== undefined && { deleteIf }),
     ...((mode === "update" || mode === "sync") && { mode }),
     ...(within.length > 0 && { within }),
     ...(maxDeleted !== undefined && { maxDeleted }),
     // It is spelled out for commands and workers of 0.10.0, whose default is false.
     ...(mode === "sync" && { keepIfSkipped: options.keepIfSkipped ?? true }),
+    ...(options.wholeGroups && { wholeGroups: true }),
     ...(options.eraseMissing && { eraseMissing: true }),
   };
 }

@@ -93,6 +93,8 @@ export interface SourceSpec {
   readonly name: string;
   /** Set if the source's records are plain data, so that a pipeline can store them and need not read them twice. */
   readonly isPlain?: true;
+  /** Set if the order of the records means nothing, as in a table of a database. */
+  readonly isUnordered?: true;
   /** Set in place of `splits` and `read` if the source writes all its records to one file, which is then read like any other. */
   readonly file?: {
     readonly reader: ParquetSpec;
@@ -373,6 +375,8 @@ export interface UpsertSpec {
   readonly keepIfSkipped?: boolean;
   readonly eraseMissing?: true;
   readonly key: readonly string[];
-  readonly newer?: string;
+  /** A single column is a string, as workers of 0.10.0 expect. */
+  readonly newer?: string | readonly string[];
+  readonly wholeGroups?: true;
   readonly deleteIf?: string;
 }

@@ -15,7 +15,14 @@ export function mergeCounters(output: string, counts: MergeCounts): Record<strin
 type Given = Readonly<
   Partial<
     Record<
-      MergeMode | "within" | "maxDeleted" | "keepIfSkipped" | "eraseMissing" | "newer" | "deleteIf",
+      | MergeMode
+      | "within"
+      | "maxDeleted"
+      | "keepIfSkipped"
+      | "eraseMissing"
+      | "wholeGroups"
+      | "newer"
+      | "deleteIf",
       unknown
     >
   >
@@ -65,6 +72,10 @@ export function mergeOptionsProblem(options: Given): string | undefined {
   const { within, maxDeleted, newer, deleteIf } = options;
   if (other !== undefined) return `${mode} and ${other} cannot be used together: choose one`;
   if (typeof (options.eraseMissing ?? false) !== "boolean") return "eraseMissing must be true or false";
+  if (typeof (options.wholeGroups ?? false) !== "boolean") return "wholeGroups must be true or false";
+  const versions = newer === undefined ? [] : [newer].flat();
+  if (newer !== undefined && (versions.length === 0 || new Set(versions).size < versions.length))
+    return 'newer must name each of its columns once, as in ["updated", "sequence"]';
   if (mode !== "sync")
     return (within ?? maxDeleted) === undefined
       ? undefined
@@ -107,3 +118,8 @@ export function deletionProblem(
 
 export const syncOfNewFilesProblem =
   'sync would delete the rows of all earlier files of newFiles(): limit it to the groups of the new files, as in within: "doc"';
+
+/** Describes different changes of one key between which neither `newer` nor an order decides. */
+export function tiedChangesProblem(key: string, newer: readonly string[]): string {
+  return `different rows with the key ${key} have the same ${newer.join(" and ")}, and the plan gives them no order. Add a column that decides, as in newer: [${[...newer, "sequence"].map((name) => JSON.stringify(name)).join(", ")}], or sort by one with orderBy() just before the write, so that the later row wins`;
+}

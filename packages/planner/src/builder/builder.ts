@@ -21,11 +21,13 @@ import {
   type PlanWarning,
   type StepOutput,
 } from "../pipeline-steps.js";
+import { isOrderedWithin } from "../row-order.js";
 import { StepMistake, shown } from "../schema.js";
 import { needsOf } from "../steps/known-steps.js";
 import { mergePhases } from "../steps/merge.js";
 import { withExactFields } from "./exact-fields.js";
 import { lateLimitWarnings } from "./late-limits.js";
+import { checkLoad } from "./load-rules.js";
 import { Planned, PlannedValue } from "./planned.js";
 import { InputRows } from "./planned-rows.js";
 import { type Loop, repeat } from "./repeat.js";
@@ -69,6 +71,7 @@ export function stepsOfPipeline(
     list,
     list.at("stack", () => plannedBy(pipeline, inputs, tools)),
   );
+  checkLoad(list, outputs);
   const isUnchanged = scalarsIn(params).every((value, index) => Object.is(value, before[index]));
   const origin = isUnchanged ? originOf(pipeline.plan, params) : undefined;
   list.end();
@@ -161,11 +164,20 @@ function outputsOf(list: StepList, planned: unknown): readonly StepOutput[] {
 /** Adds the steps that merge an output into its table, if it has a key. Returns the output with their result. */
 function mergeOf(list: StepList, { name: output, of: rows, writer }: StepOutput): readonly StepOutput[] {
   if (writer.table?.upsert === undefined) return [];
-  const { within } = writer.table.upsert;
+  const { key, within, newer = [] } = writer.table.upsert;
+  const isOrdered = isOrderedWithin(list, rows, [key, newer].flat());
   const phases = mergePhases.filter((phase) => phase !== "groups" || within !== undefined);
   const of = phases.reduce(
     (of, phase) =>
-      list.add({ type: "merge", name: list.freeName(`${output}: ${phase}`), of, phase, output, writer }),
+      list.add({
+        type: "merge",
+        name: list.freeName(`${output}: ${phase}`),
+        of,
+        phase,
+        output,
+        writer,
+        isOrdered,
+      }),
     rows,
   );
   return [{ name: mergeOutputOf(output), of, writer: jsonLines().writer }];

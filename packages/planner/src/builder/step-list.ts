@@ -90,6 +90,10 @@ export class StepList {
     return id;
   }
 
+  get sources(): PipelineSteps["sources"] {
+    return this.#pipeline.sources;
+  }
+
   /** The user's call that is being planned. */
   get site(): CallSite | undefined {
     return this.#site === "stack" ? new CallSite(builderFramesMax) : this.#site;

@@ -1,4 +1,11 @@
-import { extensionOf, isSink, jsonLines, type WriterSpec, warningsOfPart } from "@fanfold/job";
+import {
+  extensionOf,
+  isSink,
+  jsonLines,
+  type SinkExtension,
+  type WriterSpec,
+  warningsOfPart,
+} from "@fanfold/job";
 import type { CallSite } from "../call-site.js";
 import type { StepOutput } from "../pipeline-steps.js";
 import type { Planned } from "./planned.js";
@@ -42,16 +49,27 @@ const effects = {
 } as const;
 
 /** Checks that an output's rows can have the fields that the options of its upsert name. */
-export function checkUpsertFields(list: StepList, { name, of, writer, sink }: StepOutput): void {
+export function checkUpsertFields(list: StepList, output: StepOutput): void {
+  const { name, of, sink } = output;
   const { schema, mayHaveMoreFields, listed } = list.steps[of]!;
   const declared = mayHaveMoreFields ? undefined : schema && [...schema.keys()];
   const fields = declared ?? (listed?.isComplete ? listed.names : undefined);
-  for (const option of ["newer", "deleteIf"] as const) {
-    const field = (writer.table?.upsert ?? extensionOf(sink)?.upsert)?.[option];
+  const { newer = [], deleteIf } = mergeOptionsOf(output) ?? {};
+  const named = [
+    ...[newer].flat().map((field) => ["newer", field] as const),
+    ["deleteIf", deleteIf] as const,
+  ];
+  for (const [option, field] of named) {
     if (field === undefined || fields?.includes(field) !== false) continue;
     const problem = `rows of the output ${name} have no field "${field}", which ${option} names`;
     // Releases accept the other cases, and a job that only inserts is right in them.
     if (option === "deleteIf" && declared !== undefined && sink === undefined) list.refuse(`the ${problem}`);
     else list.warnings.add({ code: "OPTION_IGNORED", text: `The ${problem}, so ${effects[option]}.` });
   }
+}
+
+/** Returns the options of an output that is merged by key, into a Delta table or by a sink. */
+export function mergeOptionsOf({ writer, sink }: StepOutput): SinkExtension["upsert"] {
+  const extension = extensionOf(sink);
+  return writer.table?.upsert ?? (extension?.isKeyed === false ? undefined : extension?.upsert);
 }

@@ -13,6 +13,8 @@ export interface MergeStep {
   readonly phase: MergePhase;
   readonly output: string;
   readonly writer: WriterSpec;
+  /** Whether the order of the output's rows decides among changes with equal `newer`. */
+  readonly isOrdered: boolean;
 }
 
 const descriptions: Readonly<Record<MergePhase, string>> = {

@@ -53,7 +53,7 @@ export function rowCheckOf(text: string): (row: unknown) => void {
     naming,
     checksNulls,
   }: Description = JSON.parse(text);
-  const compared = columns.filter((column) => key.includes(column.name) || column.name === newer);
+  const compared = columns.filter((column) => key.includes(column.name) || newer?.includes(column.name));
   return (row) => {
     // A row of the wrong shape shows a mistake in the job, which the sink reports once.
     if (typeof row !== "object" || row === null || (Array.isArray(row) && row.length !== named?.length))

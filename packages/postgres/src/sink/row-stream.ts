@@ -37,7 +37,7 @@ export function rowStream(
   earlier: Earlier = {},
 ): RowStream {
   const { key, newer, deleteIf, merge } = table;
-  const compared = [...(key ?? []), ...(merge?.within ?? []), newer, deleteIf];
+  const compared = [...(key ?? []), ...(merge?.within ?? []), ...(newer ?? []), deleteIf];
   let unset: readonly string[] | undefined = key === undefined ? [] : undefined;
   let absent: readonly string[] | undefined;
   const see = (row: PostgresRow): void => {
@@ -99,7 +99,7 @@ function withDeletions(
 ): Copying {
   const { key, newer } = table;
   const flag = table.deleteIf!;
-  const compared = [...key!, ...(newer === undefined ? [] : [newer]), flag];
+  const compared = [...key!, ...(newer ?? []), flag];
   const deletes = (row: PostgresRow): boolean => isDeletion(ownField(row ?? {}, flag), flag);
   const flagged = (row: PostgresRow, columns: readonly string[]): PostgresRow =>
     deletes(row)

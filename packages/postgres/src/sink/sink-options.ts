@@ -42,9 +42,15 @@ export interface PostgresSinkOptions extends ServerOptions {
   readonly commitEvery?: number;
   /**
    * With `upsert` or `update`: a stored row is updated or deleted only if this column of the new row is not smaller. Among the job's
-   * rows with one key, the greatest wins. Without it, a repeated key fails the job.
+   * rows with one key, the greatest wins. A list is compared column by column. In a tie, the later row of a file or a source wins, and
+   * different rows without an order fail the job. Without `newer`, a repeated key fails the job.
    */
-  readonly newer?: string;
+  readonly newer?: string | readonly string[];
+  /**
+   * With `upsert` or `update` in a job of `newFiles()` or `newRows()`: states that the aggregates of a run are complete, because no group
+   * spans two runs. Without it, such a plan is refused, since its results would replace those of earlier runs.
+   */
+  readonly wholeGroups?: boolean;
   /**
    * In a job that reads this table: `update`, `upsert` and `sync` leave out the rows that have changed since the read, and `replace`
    * fails if there are any. `false` overwrites them. An explicit `true` also fails the job if it is not seen to read the table. Default: true.
@@ -81,6 +87,7 @@ export const optionNames: OptionNames<PostgresSinkOptions> = {
   eraseMissing: [],
   commitEvery: ["batchSize"],
   newer: ["sequenceBy"],
+  wholeGroups: [],
   keepEdits: [],
   deleteIf: ["deleteWhen"],
   addColumns: ["mergeSchema"],
@@ -105,9 +112,9 @@ function problemOf(options: PostgresSinkOptions): string | undefined {
     return `${mode} must be true, or name the key, as in ["id"]`;
   if (replace === true && (mode === "update" || mode === "sync"))
     return `${mode} cannot be used with replace`;
-  const given = [newer, deleteIf].filter((name) => name !== undefined);
+  const given = [...[newer].flat(), deleteIf].filter((name) => name !== undefined);
   if (given.some((name) => typeof name !== "string" || name === ""))
-    return "newer and deleteIf must each name one field";
+    return "newer must name fields, and deleteIf one field";
   if (given.length > 0 && (mode === undefined || replace === true))
     return 'newer and deleteIf need a key, as in upsert: ["id"], and cannot be used with replace';
   if (typeof addColumns !== "boolean") return "addColumns must be true or false";

@@ -110,7 +110,12 @@ export function postgresSink(options: PostgresSinkOptions): TransactionalSink<Po
     rowCheck: rowCheckOf,
     replacesAll: options.replace === true || (options.sync !== undefined && options.within === undefined),
     columns: Array.isArray(usable.columns) ? usable.columns : undefined,
-    upsert: { newer: options.newer, deleteIf: options.deleteIf },
+    upsert: {
+      newer: usable.newer,
+      deleteIf: usable.deleteIf,
+      within: usable.within,
+      wholeGroups: usable.wholeGroups,
+    },
   };
   // A sink that is built from this one with a spread may change its rows or its steps, so it must not inherit the extension.
   return Object.assign(Object.defineProperty(sink, sinkExtension, { value: extension }), warnings);
@@ -125,12 +130,13 @@ function oddOptions(options: PostgresSinkOptions): readonly string[] {
     : odd;
 }
 
-function withTimeUnits(
+/** Adds the facts that the plan has about the rows. */
+function withPlanned(
   table: TargetTable,
-  { timeUnits }: Pick<LoadingTransaction, "timeUnits">,
+  { timeUnits, isOrderedWithin }: Pick<LoadingTransaction, "timeUnits" | "isOrderedWithin">,
 ): TargetTable {
   const columns = table.columns.map((column) => ({ ...column, timeUnit: timeUnits?.get(column.name) }));
-  return { ...table, columns };
+  return { ...table, columns, isOrdered: table.newer && isOrderedWithin?.([...table.key!, ...table.newer]) };
 }
 
 const uniqueViolation = "23505";
@@ -228,7 +234,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     if (!hasAllColumns(this.#options, first)) return undefined;
     const session = async (client: Client): Promise<SinkSession> => (await this.#session(client))!;
     const target = async ({ client, ledger }: SinkSession): Promise<TargetTable> => ({
-      ...withTimeUnits((await this.#open(client, ledger, false)).table, transaction),
+      ...withPlanned((await this.#open(client, ledger, false)).table, transaction),
       read: await this.#readMark(ledger, transaction),
     });
     return new PipelinedWrite({ options: this.#options, session, target }, transaction);
@@ -310,7 +316,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     await client.query("SAVEPOINT opening");
     const { table: target, isStaged } = await this.#open(client, ledger, load !== undefined, transaction);
     const table = {
-      ...withTimeUnits(target, transaction),
+      ...withPlanned(target, transaction),
       skipped: transaction.skipped,
       isLoad: load !== undefined,
       read: await this.#readMark(ledger, transaction),

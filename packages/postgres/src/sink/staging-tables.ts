@@ -33,10 +33,11 @@ import {
   lockOf,
   type Move,
   moving,
+  placeColumn,
   withSyncFlag,
 } from "./statements.js";
 import { checkHasKey, mergeText, type TargetColumn, type TargetTable } from "./target-table.js";
-import { creatingKeys } from "./written-keys.js";
+import { creatingKeys, refuseTies } from "./written-keys.js";
 
 /** A connection, with the ledger and the staging tables in the target's schema. */
 export interface SinkSession {
@@ -206,6 +207,8 @@ export class StagingTables {
           flagged.deleteIf !== undefined || rows.columns.length === 0 || rows.columns.includes(column.name),
       )
       .map((column) => `${quotedIdentifier(column.name)} ${stagedTypeOf(flagged, column)}`);
+    const isNumbered = table.isOrdered === true && rows.columns.length > 0;
+    if (isNumbered) columns.push(`${placeColumn} bigint GENERATED ALWAYS AS IDENTITY (CACHE 10000)`);
     // Enable row-level security without a policy, to hide the staged rows from other roles. Some roles, such
     // as those of a REST API, are granted access to every new table. A publication may include every
     // new table too, and `newer` could then not delete from one without a replica identity.
@@ -220,7 +223,8 @@ export class StagingTables {
     if (table.merge !== undefined) await this.#prepareMerge(name, table);
     if (rows.columns.length === 0 || table.key === undefined) return rows.columns;
     checkHasKey(table, rows.columns);
-    if (table.newer !== undefined) await this.#client.query(keepingNewest(table, name));
+    if (table.newer !== undefined) await refuseTies(this.#client, table, keepingNewest(table, name));
+    if (isNumbered) await this.#client.query(`ALTER TABLE ${name} DROP COLUMN ${placeColumn}`);
     await this.#checkKeys(name, table);
     const unwritten = table.eraseMissing && table.merge?.mode !== "update" ? [] : rows.absent;
     return rows.columns.filter((column) => column !== table.deleteIf && !unwritten.includes(column));

@@ -6,19 +6,22 @@ export function lockOf({ sqlName }: TargetTable): string {
   return `SELECT pg_advisory_xact_lock(hashtext('fanfold'), ${quotedText(sqlName)}::regclass::oid::int)`;
 }
 
-/** Returns the statement that keeps only the newest row of each key in a staging table. A deletion wins a tie, and otherwise the greater text. */
-export function keepingNewest(table: TargetTable, staging: string): string {
-  const deletions = table.deleteIf === undefined ? "" : `${quotedIdentifier(table.deleteIf)} IS TRUE DESC, `;
-  const order = `${ageOf(table, "staged")} DESC NULLS LAST, ${deletions}ROW(staged.*)::text COLLATE "C" DESC`;
-  return `DELETE FROM ${staging} WHERE ctid IN (SELECT place FROM (
-    SELECT ctid AS place, row_number() OVER (PARTITION BY ${collatedKeysOf(table)} ORDER BY ${order}) AS rank FROM ${staging} staged) ranked WHERE rank > 1)`;
-}
+/** The column that numbers the rows of a staging table in the order of their arrival, until `keepingNewest` has run. */
+export const placeColumn = "fanfold_place";
 
-/** Returns the condition that `keepingNewest` prefers the row `staged` to `present`, whose text is given. Neither is a deletion. */
-export function outranks(table: TargetTable, text: string): string {
-  const [own, other] = [ageOf(table, "staged"), ageOf(table, "present")];
-  return `CASE WHEN ${own} ${operator(table, table.newer!, "=")} ${other} OR num_nulls(${own}, ${other}) = 2
-    THEN ROW(staged.*)::text COLLATE "C" > ${text} ELSE ${isNotOlder(table, "staged")} END`;
+/**
+ * Returns the statement that keeps only the newest row of each key in a staging table. If the rows have an order, the later one wins
+ * a tie. Otherwise the statement returns a key whose newest rows differ, if there is one.
+ */
+export function keepingNewest(table: TargetTable, staging: string): string {
+  const ages = table.newer!.map((column) => `${ageOf(table, column, "staged")} DESC NULLS LAST`);
+  const order = table.isOrdered ? [...ages, `${placeColumn} DESC`] : ages;
+  const text = 'ROW(staged.*)::text COLLATE "C"';
+  const tied = `CASE WHEN rank() OVER ages = 1 AND row_number() OVER ages > 1 AND ${text} <> first_value(${text}) OVER ages THEN ROW(${keysOf(table)})::text END`;
+  return `WITH ranked AS (SELECT ctid AS place, row_number() OVER ages AS rank, ${table.isOrdered ? "NULL" : tied} AS tied
+      FROM ${staging} staged WINDOW ages AS (PARTITION BY ${collatedKeysOf(table)} ORDER BY ${order.join(", ")})),
+    removed AS (DELETE FROM ${staging} WHERE ctid IN (SELECT place FROM ranked WHERE rank > 1))
+    SELECT tied FROM ranked WHERE tied IS NOT NULL LIMIT 1`;
 }
 
 /** The rows of a staging table, and how to move them. */
@@ -274,16 +277,29 @@ export function isKept({ deleteIf }: TargetTable): string {
   return deleteIf === undefined ? "true" : `staged.${quotedIdentifier(deleteIf)} IS NOT TRUE`;
 }
 
-/** Null is older than any value. */
+/** Returns the condition that the row `source` is not older than `present`. The first column that differs decides, and null is the oldest value. */
 export function isNotOlder(table: TargetTable, source: string): string {
   if (table.newer === undefined) return "true";
-  return `(${ageOf(table, "present")} IS NULL OR ${ageOf(table, source)} ${operator(table, table.newer, ">=")} ${ageOf(table, "present")})`;
+  const byColumn = (column: string): string => {
+    const [own, other] = [ageOf(table, column, source), ageOf(table, column, "present")];
+    return `(${other} IS NULL OR ${own} ${operator(table, column, ">=")} ${other})`;
+  };
+  const earlier = table.newer
+    .slice(0, -1)
+    .map((column) => `WHEN ${isEquallyNew(table, column, source)} IS NOT TRUE THEN ${byColumn(column)}`);
+  const last = byColumn(table.newer.at(-1)!);
+  return earlier.length === 0 ? last : `(CASE ${earlier.join(" ")} ELSE ${last} END)`;
+}
+
+export function isEquallyNew(table: TargetTable, column: string, source: string): string {
+  const [own, other] = [ageOf(table, column, source), ageOf(table, column, "present")];
+  return `(${own} ${operator(table, column, "=")} ${other} OR num_nulls(${own}, ${other}) = 2)`;
 }
 
 /** Texts are compared by code point, as in a Delta table, whatever the collation of the column. */
-function ageOf({ newer, columns }: TargetTable, source: string): string {
-  const isText = /^(?:text|character|name)\b/.test(columns.find(({ name }) => name === newer)!.type);
-  return `${source}.${quotedIdentifier(newer!)}${isText ? ' COLLATE "C"' : ""}`;
+function ageOf({ columns }: TargetTable, column: string, source: string): string {
+  const isText = /^(?:text|character|name)\b/.test(columns.find(({ name }) => name === column)!.type);
+  return `${source}.${quotedIdentifier(column)}${isText ? ' COLLATE "C"' : ""}`;
 }
 
 export function assigned({ key, columns }: TargetTable, given: readonly string[]): TargetTable["columns"] {

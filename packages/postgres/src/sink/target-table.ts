@@ -44,7 +44,9 @@ export interface TargetTable extends Table {
   readonly keyCollations: ReadonlyMap<string, string>;
   /** Whether a foreign key of the table refers to the table itself. */
   readonly refersToItself: boolean;
-  readonly newer: string | undefined;
+  readonly newer: readonly string[] | undefined;
+  /** Whether the later of two rows with equal `newer` wins. */
+  readonly isOrdered?: boolean | undefined;
   readonly keepEdits: boolean | undefined;
   readonly keepIfSkipped: boolean | undefined;
   readonly eraseMissing: boolean;
@@ -108,14 +110,8 @@ type Facts = Pick<
  * not fit it
  */
 export async function openTarget(client: Client, options: PostgresSinkOptions): Promise<TargetTable> {
-  const {
-    table: name,
-    columns: named = [],
-    jsonText = [],
-    replace: isReplaced = false,
-    newer,
-    deleteIf,
-  } = options;
+  const { table: name, columns: named = [], jsonText = [], replace: isReplaced = false, deleteIf } = options;
+  const newer = options.newer === undefined ? undefined : [options.newer].flat();
   const creation = await creationOf(client, options);
   for (const statement of creation) await client.query(statement);
   const facts = await factsOf(client, quotedName(name));
@@ -125,16 +121,10 @@ export async function openTarget(client: Client, options: PostgresSinkOptions): 
   );
   const [key, merge] = [await keyOf(client, options), mergeOf(options)];
   if (deleteIf !== undefined) columns.push(flagColumn(deleteIf, { name, columns }));
-  for (const column of [
-    ...named,
-    ...jsonText,
-    ...(key ?? []),
-    ...(merge?.within ?? []),
-    ...(newer === undefined ? [] : [newer]),
-  ])
+  for (const column of [...named, ...jsonText, ...(key ?? []), ...(merge?.within ?? []), ...(newer ?? [])])
     columnOf({ ...facts, name, columns }, column);
-  if (newer !== undefined && key!.includes(newer))
-    throw new PostgresError(`newer has ${newer}, which is part of the key`);
+  const inKey = newer?.find((column) => key!.includes(column));
+  if (inKey !== undefined) throw new PostgresError(`newer has ${inKey}, which is part of the key`);
   if (options.columns !== undefined) checkHasKey({ name, key, newer, merge }, named);
   const whyOnlyGiven =
     key === undefined
@@ -262,8 +252,9 @@ export function checkHasKey(
   { name, key = [], newer, merge }: Pick<TargetTable, "merge" | "name" | "key" | "newer">,
   columns: readonly string[],
 ): void {
-  if (newer !== undefined && !columns.includes(newer))
-    throw new PostgresError(`the rows for ${name} lack the column ${newer}, which newer names`);
+  const version = newer?.find((column) => !columns.includes(column));
+  if (version !== undefined)
+    throw new PostgresError(`the rows for ${name} lack the column ${version}, which newer names`);
   const missing = key.find((column) => !columns.includes(column));
   if (missing !== undefined)
     throw new PostgresError(

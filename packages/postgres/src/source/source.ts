@@ -101,7 +101,7 @@ export function postgres(options: PostgresOptions & { readonly fields?: NestedCo
   });
   readings.set(source.reader.read!, reading);
   Object.defineProperty(source.reader.read, sourceColumns, { value: declared });
-  return { ...source, reader: { ...source.reader, isPlain: true }, ...warnings };
+  return { ...source, reader: { ...source.reader, isPlain: true, isUnordered: true }, ...warnings };
 }
 
 async function splitsOf(

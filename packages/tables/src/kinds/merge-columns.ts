@@ -36,7 +36,8 @@ export class MergeColumns {
   readonly whole: readonly ColumnSpec[];
   readonly within: readonly ColumnSpec[];
   readonly keys: readonly ColumnSpec[];
-  /** The columns of the key, and then the one that `newer` names. */
+  readonly newer: readonly ColumnSpec[];
+  /** The columns of the key, and then those of `newer`. */
   readonly compared: readonly ColumnSpec[];
   readonly partitions: readonly string[];
   readonly timeZone: string | undefined;
@@ -52,7 +53,7 @@ export class MergeColumns {
     this.forms = storedFormsOf(writer);
     this.timeZone = writer.table!.timeZone;
     this.partitions = table?.partitions ?? writer.folders?.names ?? [];
-    const { key, newer, within = [] } = this.upsert;
+    const { key, newer = [], within = [] } = this.upsert;
     this.fields = (writer as ParquetSpec).fields!.map((field) =>
       key.includes(field.name) || within.includes(field.name) ? { ...field, isOptional: false } : field,
     );
@@ -60,7 +61,8 @@ export class MergeColumns {
     this.whole = table?.fields ?? this.fields;
     this.within = within.map(named);
     this.keys = key.map(named);
-    this.compared = newer === undefined ? this.keys : [...this.keys, named(newer)];
+    this.newer = [newer].flat().map(named);
+    this.compared = [...this.keys, ...this.newer];
     this.optional = new OptionalFields(key.length > 0 ? this.fields : []);
   }
 
@@ -128,11 +130,17 @@ export class MergeColumns {
     };
   }
 
-  /** Returns the value of `newer` in a form that `compareKeys` orders. A missing value is the smallest. */
-  rankOf(value: unknown): unknown {
-    if (value === undefined || value === null) return null;
-    // All texts of a decimal type have the same number of places.
-    return isDecimalType(this.compared.at(-1)!.type) ? BigInt((value as string).replace(".", "")) : value;
+  /** Returns a row's values of `newer` in a form that `compareKeys` orders. A missing value is the smallest. */
+  rankOf(row: Row): unknown {
+    const { newer } = this;
+    if (newer.length > 1) return newer.map((field) => rankOfValue(field, row[field.name]));
+    return newer[0] === undefined ? null : rankOfValue(newer[0], row[newer[0].name]);
+  }
+
+  /** Like `rankOf`, for a row of the job. */
+  rankOfChange([isDeletion, cells]: Change): unknown {
+    const fields = isDeletion ? this.compared : this.fields;
+    return this.newer.map((field) => rankOfValue(field, cells[fields.indexOf(field)]));
   }
 
   #unfit(problem: string): FanfoldError {
@@ -197,6 +205,12 @@ export function hasPadding(value: unknown): value is string {
 
 export function unpadded(value: unknown): unknown {
   return hasPadding(value) ? value.replace(/(?<! ) +$/, "") : value;
+}
+
+function rankOfValue({ type }: ColumnSpec, value: unknown): unknown {
+  if (value === undefined || value === null) return null;
+  // All texts of a decimal type have the same number of places.
+  return isDecimalType(type) ? BigInt((value as string).replace(".", "")) : value;
 }
 
 function keyFrom(parts: readonly unknown[]): unknown {

@@ -44,6 +44,7 @@ export interface MergingJob {
 
 export interface MergeStep {
   readonly phase: string;
+  readonly isOrdered?: boolean;
   readonly output: string;
   readonly writer: WriterSpec;
 }

@@ -4,7 +4,7 @@
  */
 
 import { rm } from "node:fs/promises";
-import { type Compiled, compileAccepted, timeUnitsOf } from "@fanfold/dataflow";
+import { type Compiled, compileAccepted, orderTestOf, timeUnitsOf } from "@fanfold/dataflow";
 import { readRecords } from "@fanfold/formats";
 import {
   collectWarnings,
@@ -241,6 +241,7 @@ export async function runSinkStep(
   const take = collectWarnings(step.warn);
   const warn = sinkWarner(warnJob);
   const timeUnits = code.pipeline && timeUnitsOf(code.pipeline, output);
+  const isOrderedWithin = code.pipeline && orderTestOf(code.pipeline, output);
   const isOlder = extension !== undefined && !extension.keepsSkipped;
   const means = {
     skipped: isOlder && skipped ? { records: 0, files: skipped.files || skipped.records } : skipped,
@@ -248,7 +249,9 @@ export async function runSinkStep(
     ...sourcesOf(code),
   };
   const transaction =
-    extension === undefined ? withHiddenFields(plain, means) : { ...plain, ...means, timeUnits };
+    extension === undefined
+      ? withHiddenFields(plain, means)
+      : { ...plain, ...means, timeUnits, isOrderedWithin };
   try {
     if (sinkStep === "commit" && extension?.commit !== undefined) {
       const counts = await extension.commit(transaction, () => stepProgress()?.note());
