@@ -141,7 +141,7 @@ export interface SinkExtension {
 /** Returns a custom sink's transaction. The sink may pass it on to a built-in one, which needs the hidden fields to protect stored rows. */
 export function withHiddenFields(
   transaction: SinkTransaction,
-  fields: Pick<LoadingTransaction, "skipped" | "sources" | "warn">,
+  fields: Pick<LoadingTransaction, "skipped" | "sources" | "warn" | "isOrderedWithin">,
 ): SinkTransaction {
   const hidden = Object.entries(fields).map(([name, value]) => [name, { value }]);
   return Object.defineProperties({ ...transaction }, Object.fromEntries(hidden));

@@ -275,9 +275,9 @@ export async function openJob({ sinks, sources }: Compiled, order: OpeningHere):
       else states[output] = await extension.open({ ...transaction, ...means }, order.loadsFiles === true);
     } catch (thrown) {
       const message = `check of sink "${output}" threw ${describeThrown(thrown)}`;
-      // No code of the user runs in the check of a built-in sink.
-      const isOutage = extensionOf(sink) !== undefined && isTransientError(thrown);
-      throw new FanfoldError(isOutage ? "OUTPUT_UNWRITABLE" : "USER_CODE_FAILED", message, { cause: thrown });
+      // An outage of the sink's server is no fault of the job's code.
+      const code = isTransientError(thrown) ? "OUTPUT_UNWRITABLE" : "USER_CODE_FAILED";
+      throw new FanfoldError(code, message, { cause: thrown });
     }
   }
   const splits: (readonly Split[] | null)[] = [];

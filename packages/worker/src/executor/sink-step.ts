@@ -241,17 +241,15 @@ export async function runSinkStep(
   const take = collectWarnings(step.warn);
   const warn = sinkWarner(warnJob);
   const timeUnits = code.pipeline && timeUnitsOf(code.pipeline, output);
-  const isOrderedWithin = code.pipeline && orderTestOf(code.pipeline, output);
   const isOlder = extension !== undefined && !extension.keepsSkipped;
   const means = {
     skipped: isOlder && skipped ? { records: 0, files: skipped.files || skipped.records } : skipped,
     warn,
+    isOrderedWithin: code.pipeline && orderTestOf(code.pipeline, output),
     ...sourcesOf(code),
   };
   const transaction =
-    extension === undefined
-      ? withHiddenFields(plain, means)
-      : { ...plain, ...means, timeUnits, isOrderedWithin };
+    extension === undefined ? withHiddenFields(plain, means) : { ...plain, ...means, timeUnits };
   try {
     if (sinkStep === "commit" && extension?.commit !== undefined) {
       const counts = await extension.commit(transaction, () => stepProgress()?.note());
