@@ -1,6 +1,6 @@
 /** Delta and PostgreSQL choose the same among the changes of a key, and refuse the same loads. `deltalake` and the server read the results. */
 import { join } from "node:path";
-import { count, delta, from, jsonLines, newFiles, type Rows, saveAll } from "fanfold";
+import { count, delta, from, jsonLines, newFiles, saveAll } from "fanfold";
 import { postgresSink } from "fanfold/postgres";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { hasPython } from "../../packages/formats/test/python.js";
@@ -81,10 +81,7 @@ describe.skipIf(!hasPostgres || !hasPython(["deltalake", "pyarrow"], "tied chang
     ];
     await from(changes).save(log, delta({ fields }));
     const rows = from(log, delta({ fields }));
-    const saves = (
-      chain: Rows<Record<string, unknown> & { readonly id: number }>,
-      newer: "at" | ["at", "seq"],
-    ) => [
+    const saves = (chain: ReturnType<typeof rows.orderBy>, newer: "at" | ["at", "seq"]) => [
       () => chain.save(project.table, delta({ fields, upsert: "id", newer }), { mode: "append" }),
       () => chain.save(postgresSink({ table: "t", upsert: true, newer })),
       () =>
