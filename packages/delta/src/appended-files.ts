@@ -1,10 +1,10 @@
 /** Implements `newRows(delta())`. A position is a version of the table, and the new rows are in the files that later commits added. */
 import { FanfoldError, type Split, type Warn, warnJob } from "@fanfold/job";
-import { filesIn } from "@fanfold/stores";
 import type { Cursor, Positions, SplitOptions } from "@fanfold/tables";
 import { type Action, type AddAction, logFolder, parseAction, statisticsOf, versionName } from "./actions.js";
 import { type DeltaInput, deltaSplits, readableSnapshot } from "./delta-listing.js";
 import { columnsOf } from "./delta-schema.js";
+import { logFrom } from "./log-listing.js";
 import { nextCommits } from "./log-texts.js";
 import { damaged, type Snapshot } from "./snapshot.js";
 
@@ -121,7 +121,7 @@ async function* commitsAfter(
   { root, version: last }: Snapshot,
 ): AsyncGenerator<readonly [version: number, actions: readonly Action[]]> {
   const folder = `${root}/${logFolder}`;
-  const log = await filesIn(folder);
+  const log = await logFrom(folder, loaded + 1);
   if (!log.has(`${versionName(loaded + 1)}.json`))
     throw changed(
       root,

@@ -3,18 +3,24 @@
 import { type Files, paced } from "@fanfold/stores";
 import type { SchemaElement } from "hyparquet";
 import { type Action, versionName } from "./actions.js";
+import { smallCheckpointBytes } from "./checkpoint-actions.js";
 import { retentionMsOf, weekMs } from "./retention.js";
 import { Snapshot } from "./snapshot.js";
 import { expiredTransactions } from "./table-jobs.js";
 
 const commitsPerCheckpoint = 100;
-/** Tables with `compact` or `vacuum` get many small loads, for which replaying commits is much of the work. */
+/**
+ * Tables with `compact` or `vacuum` get many small loads, for which replaying commits is much of the work. That holds only while their
+ * checkpoints are small: each must repeat the tombstones of the whole retention.
+ */
 const commitsPerUpkeep = 20;
 /**
  * The number of rows in a checkpoint's row group. It is small, because encoding one blocks the event loop,
  * and a worker must send heartbeats.
  */
 const groupRows = 2_000;
+/** A tombstone is much shorter, and each row group adds to the footer, which every run reads. */
+const groupTombstones = 10_000;
 
 type Shape = "string" | "int" | "long" | "boolean" | "list" | "map" | { readonly [name: string]: Shape };
 
@@ -61,7 +67,8 @@ export function isCheckpointDue(snapshot: Snapshot): boolean {
 
 /** Returns whether a table with `compact` or `vacuum` needs a checkpoint, whichever writer has made the versions since its last. */
 export function isCheckpointLate(snapshot: Snapshot): boolean {
-  return snapshot.version - Math.max(0, snapshot.checkpoint) >= intervalOf(snapshot, commitsPerUpkeep);
+  const usual = snapshot.checkpointBytes > smallCheckpointBytes ? commitsPerCheckpoint : commitsPerUpkeep;
+  return snapshot.version - Math.max(0, snapshot.checkpoint) >= intervalOf(snapshot, usual);
 }
 
 /**
@@ -91,17 +98,14 @@ export async function writeCheckpoint(known: Snapshot, log: Files, vacuumMs: num
     schema: [{ name: "root", num_children: Object.keys(shapes).length }, ...elements],
   });
   const actions = await keptActions(snapshot, vacuumMs);
-  const starts = Array.from(
-    { length: Math.ceil(actions.length / groupRows) },
-    (_, index) => index * groupRows,
-  );
-  for await (const start of paced(starts)) {
-    const rows = actions.slice(start, start + groupRows);
+  // Tombstones come last, in row groups of their own, which readers skip.
+  const [live, removed] = [actions.filter(({ remove }) => !remove), actions.filter(({ remove }) => remove)];
+  for await (const rows of paced([...groupsOf(live, groupRows), ...groupsOf(removed, groupTombstones)])) {
     const columnData = Object.entries(shapes).map(([name, shape]) => ({
       name,
       data: rows.map((row) => storedValue(Reflect.get(row, name), shape)),
     }));
-    await writer.write({ columnData, rowGroupSize: groupRows });
+    await writer.write({ columnData, rowGroupSize: rows.length });
   }
   await writer.finish();
   const file = await log.stage(Buffer.from(bytes.getBuffer()));
@@ -111,6 +115,12 @@ export async function writeCheckpoint(known: Snapshot, log: Files, vacuumMs: num
   );
   await note.replace("_last_checkpoint").finally(note.discard);
   known.checkpoint = snapshot.version;
+}
+
+function groupsOf(actions: readonly Action[], rows: number): Action[][] {
+  return Array.from({ length: Math.ceil(actions.length / rows) }, (_, index) =>
+    actions.slice(index * rows, (index + 1) * rows),
+  );
 }
 
 /** Returns the actions that belong in a checkpoint. A removed file stays for as long as a vacuum must keep it. */

@@ -1,6 +1,7 @@
 /** Recognizes a table under another path: a link, a second mount, or another address of its store. */
-import { bytesOf, filesIn, isSameFolder, wholeFile } from "@fanfold/stores";
+import { bytesOf, isSameFolder, wholeFile } from "@fanfold/stores";
 import { logFolder } from "./actions.js";
+import { recentLog } from "./log-listing.js";
 
 /** Whether one of the paths leads to the table in `root`. The id in a log cannot tell, because a copy has it too. */
 export async function isTableAmong(root: string, paths: readonly string[]): Promise<boolean> {
@@ -12,7 +13,7 @@ export async function isTableAmong(root: string, paths: readonly string[]): Prom
 async function isSameLog(own: string, other: string): Promise<boolean> {
   const isSame = await isSameFolder(own, other);
   if (isSame !== undefined) return isSame;
-  const latest = [...(await filesIn(own)).keys()]
+  const latest = [...(await recentLog(own)).keys()]
     .filter((name) => /^\d{20}\.json$/.test(name))
     .sort()
     .at(-1);

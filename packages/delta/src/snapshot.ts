@@ -1,6 +1,6 @@
 /** One version of a Delta table, found by replaying its log from the latest checkpoint ("Action Reconciliation"). */
 
-import { openRange, parquetBatches, unsupported } from "@fanfold/formats";
+import { unsupported } from "@fanfold/formats";
 import { FanfoldError, type InputRange } from "@fanfold/job";
 import { type FolderFiles, filesIn, inTurns, type Steps, wholeFile } from "@fanfold/stores";
 import {
@@ -14,15 +14,9 @@ import {
   parseAction,
   versionName,
 } from "./actions.js";
+import { checkpointActions } from "./checkpoint-actions.js";
+import { checkpointsIn, latestVersionIn, recentLog, versionOf } from "./log-listing.js";
 import { logText, nextCommits } from "./log-texts.js";
-
-const checkpointFields = ["add", "remove", "protocol", "metaData", "txn", "domainMetadata", "sidecar"].map(
-  (name) => ({
-    name,
-    type: "any" as const,
-    isOptional: true,
-  }),
-);
 
 export class Snapshot {
   /** The table's folder, without a final slash. */
@@ -31,6 +25,8 @@ export class Snapshot {
   version = -1;
   /** The version of the latest checkpoint that is known to be intact; -1 for none. */
   checkpoint = -1;
+  /** The size of that checkpoint's files, if this snapshot has read them. */
+  checkpointBytes = 0;
   protocol: Protocol | undefined;
   metadata: Metadata | undefined;
   readonly files: Map<string, AddAction> = new Map();
@@ -57,9 +53,18 @@ export class Snapshot {
     version?: number,
     options?: { readonly hasRemoved?: true; readonly log?: FolderFiles | undefined },
   ): Promise<Snapshot> {
-    const snapshot = new Snapshot(root, options?.hasRemoved ?? false);
-    await snapshot.update(version, options?.log);
-    return snapshot;
+    const read = async (log: FolderFiles): Promise<Snapshot> => {
+      const snapshot = new Snapshot(root, options?.hasRemoved ?? false);
+      await snapshot.#advance(log, version);
+      return snapshot;
+    };
+    if (options?.log !== undefined) return await read(options.log);
+    const folder = `${root.replace(/\/$/, "")}/${logFolder}`;
+    return await read(await recentLog(folder)).catch(async (error: unknown) => {
+      // An earlier version, or one whose checkpoint is damaged, needs the beginning of the log.
+      if (!isDamage(error)) throw error;
+      return await read(await filesIn(folder));
+    });
   }
 
   hasTransaction(appId: string): boolean {
@@ -89,22 +94,21 @@ export class Snapshot {
     for (const add of this.files.values()) yield { add };
   }
 
-  /** Reads the commits up to a version, by default the latest. The log is listed again unless it is given. */
-  async update(version?: number, listed?: FolderFiles): Promise<void> {
+  /** Reads the commits up to a version, by default the latest. */
+  async update(version?: number): Promise<void> {
     const folder = `${this.root}/${logFolder}`;
-    const log = listed ?? (await filesIn(folder));
-    const checkpoints = checkpointsIn(log);
-    const commits = [...log.keys()].filter((name) => /^\d{20}\.json$/.test(name)).map(versionOf);
-    const latest = [...commits, ...checkpoints.map(([first]) => versionOf(first!))].reduce(
-      (one, other) => Math.max(one, other),
-      -1,
-    );
+    await this.#advance(await (this.version < 0 ? filesIn(folder) : recentLog(folder)), version);
+  }
+
+  async #advance(log: FolderFiles, version: number | undefined): Promise<void> {
+    const folder = `${this.root}/${logFolder}`;
+    const latest = latestVersionIn(log);
     if (latest < 0) return;
     const wanted = version ?? latest;
     if (wanted > latest) throw this.#lacks(wanted, `its latest version is ${latest}`);
     if (this.version < 0) {
-      const usable = checkpoints.filter(([first]) => versionOf(first!) <= wanted);
-      if (usable.length === 0 && !commits.includes(0) && wanted < latest)
+      const usable = checkpointsIn(log).filter(([first]) => versionOf(first!) <= wanted);
+      if (usable.length === 0 && !log.has(`${versionName(0)}.json`) && wanted < latest)
         throw this.#lacks(wanted, "that part of its log has been cleaned up");
       await this.#start(log, usable);
     }
@@ -135,6 +139,7 @@ export class Snapshot {
         const next = earlier === undefined ? 0 : versionOf(earlier) + 1;
         const canReplay = next > versionOf(names[0]!) || log.has(`${versionName(next)}.json`);
         if (!isDamage(error) || !canReplay) throw error;
+        this.checkpointBytes = 0;
         this.files.clear();
         this.#others.clear();
         [this.protocol, this.metadata] = [undefined, undefined];
@@ -144,6 +149,7 @@ export class Snapshot {
 
   async #readCheckpoint(range: InputRange): Promise<void> {
     const sidecars: string[] = [];
+    this.checkpointBytes += range.fileBytes;
     if (range.path.endsWith(".json"))
       await inTurns(this.#applyLines(range.path, await logText(range), sidecars));
     else
@@ -214,55 +220,11 @@ export class Snapshot {
   }
 }
 
-/** A run reads a table's log about six times, so the last small checkpoint stays decoded. It is recognized by its content. */
-let decoded: { readonly bytes: Buffer; readonly actions: readonly Action[] } | undefined;
-const decodedBytesMax = 256 * 1024;
-
-async function* checkpointActions(range: InputRange, hasRemoved: boolean): AsyncGenerator<readonly Action[]> {
-  const bytes = hasRemoved || range.fileBytes > decodedBytesMax ? undefined : await logText(range);
-  if (bytes !== undefined && decoded?.bytes.equals(bytes)) return yield decoded.actions;
-  const input = await openRange(range);
-  try {
-    const spec = {
-      kind: "delta",
-      fields: checkpointFields.filter(({ name }) => hasRemoved || name !== "remove"),
-    };
-    const batches: Action[][] = [];
-    for await (const { records } of parquetBatches(spec, { ...input, skipsMalformed: false })) {
-      if (bytes !== undefined) batches.push([...(records as Action[])]);
-      yield records as Action[];
-    }
-    if (bytes !== undefined) decoded = { bytes, actions: batches.flat() };
-  } finally {
-    input.close();
-  }
-}
-
-function versionOf(name: string): number {
-  return Number(name.slice(0, 20));
-}
-
 function isDamage(error: unknown): boolean {
   return (
     error instanceof FanfoldError &&
     ["INPUT_CORRUPT", "INPUT_UNSUPPORTED", "INPUT_NOT_FOUND"].includes(error.code)
   );
-}
-
-/** Returns the files of each complete checkpoint, classic, multi-part or V2. The latest comes first. */
-function checkpointsIn(log: FolderFiles): readonly (readonly string[])[] {
-  const complete: (readonly string[])[] = [];
-  const parts = new Map<string, string[]>();
-  for (const name of [...log.keys()].filter((each) => each.includes(".checkpoint.")).sort()) {
-    const [, count] = /^\d{20}\.checkpoint\.\d{10}\.(\d{10})\.parquet$/.exec(name) ?? [];
-    if (count !== undefined) {
-      const own = parts.get(`${versionOf(name)} ${count}`) ?? [];
-      parts.set(`${versionOf(name)} ${count}`, own);
-      if (own.push(name) === Number(count)) complete.push(own);
-    } else if (/^\d{20}\.checkpoint\.(?:parquet|[\da-f-]{36}\.(?:json|parquet))$/i.test(name))
-      complete.push([name]);
-  }
-  return complete.reverse();
 }
 
 /**

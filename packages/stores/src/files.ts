@@ -33,9 +33,13 @@ export interface InputFiles {
   stat(name: string): Promise<FileState>;
   /**
    * Yields the files whose names begin with `prefix`, at any depth, one page at a time. It may skip a folder for which
-   * `isWanted` returns false; a folder's name ends in a slash.
+   * `isWanted` returns false; a folder's name ends in a slash. It may also skip the names that sort before `after`.
    */
-  list(prefix: string, isWanted?: (folder: string) => boolean): AsyncIterable<readonly ListedFile[]>;
+  list(
+    prefix: string,
+    isWanted?: (folder: string) => boolean,
+    after?: string,
+  ): AsyncIterable<readonly ListedFile[]>;
   /**
    * Yields a file's bytes. A chunk is valid until the next one is requested. Given a name, it yields nothing if there is no
    * such file. Given a state, a disk reads the file as it is now, but a store reads only that version, up to `bytes`.

@@ -168,7 +168,7 @@ test.each([
   for (let version = 0; version < 70; version += 1) commit(version, "old");
   await inStoreRun(async () => {
     await Snapshot.of(input);
-    expect(requests()).toEqual({ LIST: 1, GET: 70 });
+    expect(requests()).toEqual({ LIST: 1, GET: off === "" ? 71 : 70 });
     await Snapshot.of(input);
     expect(requests()).toEqual({ LIST: 1, GET: again });
     commit(3, "new");

@@ -26,7 +26,11 @@ export function filesOnDisk(root: string): Files {
     const { size, mtimeMs } = await fs.promises.stat(pathOf(name));
     return { name, bytes: size, modifiedMs: mtimeMs };
   };
-  async function* list(prefix: string, isWanted?: (folder: string) => boolean): AsyncGenerator<ListedFile[]> {
+  async function* list(
+    prefix: string,
+    isWanted?: (folder: string) => boolean,
+    after = "",
+  ): AsyncGenerator<ListedFile[]> {
     const folder = prefix.slice(0, prefix.lastIndexOf("/") + 1);
     const entries = await fs.promises
       .readdir(pathOf(folder.slice(0, -1)), { withFileTypes: true })
@@ -35,8 +39,9 @@ export function filesOnDisk(root: string): Files {
     for (const entry of entries ?? []) {
       const name = folder + entry.name;
       if (!name.startsWith(prefix)) continue;
-      if (!entry.isDirectory()) page.push({ name, stat: () => stat(name) });
-      else if (isWanted?.(`${name}/`) !== false) {
+      if (!entry.isDirectory()) {
+        if (name > after) page.push({ name, stat: () => stat(name) });
+      } else if (isWanted?.(`${name}/`) !== false) {
         yield page.splice(0);
         yield* list(`${name}/`, isWanted);
       }

@@ -27,8 +27,14 @@ const partsMax = 9_000;
 /** A lock is replaced far more often than a manifest. */
 const triesMax = { note: 10, head: 3 } as const;
 
+/** A built-in store whose service can begin a listing at a key. */
+interface OrderedStore {
+  /** Like `list`, but it may leave out the keys that sort before `after`. */
+  listAfter(prefix: string, after: string): ReturnType<InputStore["list"]>;
+}
+
 /** `root` is a key without a final slash. It is empty for a whole bucket. */
-export function inputFilesInStore(store: InputStore, root: string): InputFiles {
+export function inputFilesInStore(store: InputStore & Partial<OrderedStore>, root: string): InputFiles {
   const base = root === "" ? "" : `${root}/`;
   const files: InputFiles = {
     async stat(name) {
@@ -36,10 +42,11 @@ export function inputFilesInStore(store: InputStore, root: string): InputFiles {
       if (found === undefined) throw new ObjectMissing(`${keyOf(root, name)} is gone`);
       return { name, bytes: found.bytes, modifiedMs: found.modifiedMs, version: found.version };
     },
-    async *list(prefix, isWanted) {
+    async *list(prefix, isWanted, after) {
       const wanted =
         isWanted && ((key: string) => key.length <= base.length || isWanted(key.slice(base.length)));
-      for await (const page of store.list(base + prefix, wanted)) {
+      const rest = after === undefined ? undefined : store.listAfter?.(base + prefix, base + after);
+      for await (const page of rest ?? store.list(base + prefix, wanted)) {
         // Other programs mark a folder with an empty object whose key ends in a slash.
         yield page
           .filter(({ key }) => !key.endsWith("/"))

@@ -63,8 +63,13 @@ export class GoogleStore implements ObjectStore {
       yield objects.filter(({ key }) => !isUnfinished(key));
   }
 
+  async *listAfter(prefix: string, after: string): AsyncGenerator<readonly StoredObject[], void, undefined> {
+    for await (const { objects } of this.#pages(prefix, { startOffset: after }))
+      yield objects.filter(({ key }) => !isUnfinished(key));
+  }
+
   async *delimitedPages(prefix: string): AsyncGenerator<FolderPage, void, undefined> {
-    for await (const { objects, folders } of this.#pages(prefix, "/"))
+    for await (const { objects, folders } of this.#pages(prefix, { delimiter: "/" }))
       yield { objects: objects.filter(({ key }) => !isUnfinished(key)), folders };
   }
 
@@ -232,7 +237,10 @@ export class GoogleStore implements ObjectStore {
     return all;
   }
 
-  async *#pages(prefix: string, delimiter?: string): AsyncGenerator<FolderPage, void, undefined> {
+  async *#pages(
+    prefix: string,
+    more: Readonly<Record<string, string>> = {},
+  ): AsyncGenerator<FolderPage, void, undefined> {
     const fields = "nextPageToken,prefixes,items(name,size,generation,timeCreated)";
     let pageToken: string | undefined;
     do {
@@ -240,7 +248,7 @@ export class GoogleStore implements ObjectStore {
         prefix,
         fields,
         maxResults: String(this.#keysPerPage),
-        ...(delimiter && { delimiter }),
+        ...more,
         ...(pageToken && { pageToken }),
       };
       const { body } = await askGoogle({ method: "GET", path: this.#objects, query, hasResult: true });

@@ -9,10 +9,13 @@ export async function* s3Pages(
   bucket: string,
   wanted: { readonly prefix: string; readonly delimiter?: string },
   keysPerPage: number,
+  after?: string,
 ): AsyncGenerator<FolderPage, void, undefined> {
   const query = { "list-type": "2", ...wanted, "encoding-type": "url", "max-keys": String(keysPerPage) };
+  // Directory buckets do not support `start-after`.
+  const start = after && !bucket.endsWith("--x-s3") ? { "start-after": after } : {};
   for (let token: string | undefined = ""; token !== undefined;) {
-    const next = token === "" ? {} : { "continuation-token": token };
+    const next = token === "" ? start : { "continuation-token": token };
     const { body } = await askS3(bucket, { method: "GET", query: { ...query, ...next }, hasResult: true });
     const xml = body.toString();
     const isEncoded = textOf(xml, "EncodingType") === "url";

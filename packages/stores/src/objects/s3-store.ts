@@ -47,6 +47,11 @@ export class S3Store implements ObjectStore {
     for await (const { objects } of s3Pages(this.#bucket, { prefix }, this.#keysPerPage)) yield objects;
   }
 
+  async *listAfter(prefix: string, after: string): AsyncGenerator<readonly StoredObject[], void, undefined> {
+    for await (const { objects } of s3Pages(this.#bucket, { prefix }, this.#keysPerPage, after))
+      yield objects;
+  }
+
   delimitedPages(prefix: string): AsyncIterable<FolderPage> {
     return s3Pages(this.#bucket, { prefix, delimiter: "/" }, this.#keysPerPage);
   }

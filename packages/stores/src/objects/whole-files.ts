@@ -40,16 +40,18 @@ export async function bytesOf(range: InputRange): Promise<Buffer> {
 /**
  * Returns the files of a folder; none if it does not exist. A store may also return the files of subfolders.
  * If a store has more than `filesMax` objects there, only names are returned, and opening one fails.
+ * The names that sort before `after` may be missing.
  *
  * @throws `INPUT_NOT_FOUND`, `INPUT_UNREADABLE`
  */
 export async function filesIn(
   folder: string,
   filesMax: number = Number.POSITIVE_INFINITY,
+  after?: string,
 ): Promise<FolderFiles> {
   const found = new Map<string, () => Promise<InputRange>>();
   try {
-    for await (const page of (await filesAt(folder, "input")).list("", () => false)) {
+    for await (const page of (await filesAt(folder, "input")).list("", () => false, after)) {
       for (const { name, stat } of page) found.set(name, () => rangeOf(`${folder}/${name}`, stat()));
       // An incomplete log would be mistaken for an earlier version of the table, so only the names are kept.
       if (found.size > filesMax && isInStore(folder))
