@@ -83,10 +83,21 @@ export class Ledger {
     return rows[0]?.name;
   }
 
-  /** Creates the table if it is missing, and deletes old rows. */
+  /**
+   * Creates the table if it is missing. The first job of each day also deletes old rows, which scans the table. An index could not
+   * always be added: that takes the table's owner, and waits for every prepared transaction.
+   */
   async open(): Promise<void> {
     await openRecordTable(this.#client, this.#table, this.#columns);
-    await this.#client.query(`DELETE FROM ${this.#table} WHERE at < now() - interval '${keptDays} days'`);
+    // At a stricter level, the second of two jobs that begin together would fail.
+    await this.#client.query(
+      `SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
+       WITH due AS (
+         INSERT INTO ${this.#table} (job, output, state)
+         VALUES ('daily cleanup', to_char(now() AT TIME ZONE 'UTC', 'YYYY-MM-DD'), 'done') ON CONFLICT DO NOTHING RETURNING 1
+       )
+       DELETE FROM ${this.#table} WHERE at < now() - interval '${keptDays} days' AND EXISTS (SELECT FROM due)`,
+    );
   }
 
   async stateOf({ job, output }: Entry): Promise<string | undefined> {
