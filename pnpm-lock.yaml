@@ -544,9 +544,6 @@ importers:
       hyparquet:
         specifier: 1.35.6
         version: 1.35.6(patch_hash=a33492be16050c102682ba2d30dcf8206b86a66c31bfbc1d8996843063c214bb)
-      hyparquet-compressors:
-        specifier: ^1.1.6
-        version: 1.1.6
     devDependencies:
       '@types/aws4':
         specifier: ^1.11.6

@@ -23,6 +23,16 @@ describe("a table", () => {
     expect(idOf(tableWith({ snapshots, "current-snapshot-id": id }).current!)).toBe("9223372036854775807");
   });
 
+  it("is parsed without its snapshot log, but with a property that quotes one", () => {
+    const log = { "snapshot-log": [1, 2].map((n) => ({ "snapshot-id": n, "timestamp-ms": n })) };
+    const rest = { properties: { note: JSON.stringify(log) }, snapshots: [{ "snapshot-id": 2 }] };
+    for (const json of [
+      { ...rest, ...log },
+      { ...log, ...rest },
+    ])
+      expect(parseJson(Buffer.from(JSON.stringify(json)))).toEqual({ ...rest, "snapshot-log": [] });
+  });
+
   it("keeps such an id in a manifest list, and notices that the list is cut off", async () => {
     const manifest = { manifest_path: "m", manifest_length: 1, partition_spec_id: 0, added_snapshot_id: id };
     const bytes = await avroFile(listSchema(1), [manifest], { naming, notes: {} });

@@ -26,6 +26,17 @@ export interface Commit {
   readonly updates: readonly object[];
 }
 
+export interface LoadOptions {
+  readonly purpose?: "rows";
+  /**
+   * Is given the table with only the latest snapshot of each branch and tag. The others are most of an old table's metadata, and are
+   * loaded only if it returns true. Without it, all are loaded.
+   */
+  needsHistory?(table: Table): boolean;
+}
+
+const onlyRefs = "?snapshots=refs";
+
 let latest: { readonly settings: string; readonly catalog: Catalog } | undefined;
 
 export class Catalog {
@@ -52,8 +63,14 @@ export class Catalog {
    *
    * @throws `INPUT_UNREADABLE`; `INPUT_UNSUPPORTED` if the rows are to be read, and the catalog restricts that
    */
-  async load(name: string, purpose?: "rows"): Promise<Table | undefined> {
-    const loaded = await this.#load(name, "").catch((error: unknown) => {
+  async load(name: string, { purpose, needsHistory }: LoadOptions = {}): Promise<Table | undefined> {
+    if (needsHistory === undefined) return await this.#table(name, "", purpose);
+    const table = await this.#table(name, onlyRefs, purpose);
+    return table !== undefined && needsHistory(table) ? await this.#table(name, "", purpose) : table;
+  }
+
+  async #table(name: string, query: string, purpose: LoadOptions["purpose"]): Promise<Table | undefined> {
+    const loaded = await this.#load(name, query).catch((error: unknown) => {
       if (error instanceof ServiceError && error.status === 404) return undefined;
       throw refusal(name, "read", error);
     });
@@ -111,15 +128,13 @@ export class Catalog {
     await this.#send(
       await this.#tablePath(name),
       { identifier, ...commit },
-      { beforeRetry, ...(token && { headersFor }) },
+      { beforeRetry, ignoresAnswer: true, ...(token && { headersFor }) },
     );
   }
 
   #accessTo(name: string, first?: LoadedTable): VendedAccess {
     const again = (): Promise<LoadedTable> =>
-      this.#load(name, "?snapshots=refs").catch((error: unknown) =>
-        Promise.reject(refusal(name, "read", error)),
-      );
+      this.#load(name, onlyRefs).catch((error: unknown) => Promise.reject(refusal(name, "read", error)));
     return new VendedAccess(again, first);
   }
 

@@ -17,6 +17,8 @@ export interface Sending {
   renew?(): boolean;
   /** Runs before a request is sent again after a transient failure. It may throw to prevent that. */
   readonly beforeRetry?: (() => Promise<void>) | undefined;
+  /** Set for a commit, whose answer repeats all snapshots of the table, and is not worth parsing. */
+  readonly ignoresAnswer?: true;
 }
 
 const service = {
@@ -49,6 +51,7 @@ export async function ask<T>(request: Request, sending: Sending = {}): Promise<T
     },
     sending.beforeRetry,
   );
+  if (sending.ignoresAnswer && /^\s*\{\s*"/.test(answer.body.toString("latin1", 0, 64))) return {} as T;
   const json = jsonIn<T>(answer);
   if (json !== undefined) return json;
   const message = `${url.origin}${url.pathname} does not answer with JSON; ${service.ifUnreached}`;

@@ -3,8 +3,9 @@
  * drop the ids from the schema.
  */
 import { createHash } from "node:crypto";
-import { deflateRawSync, inflateRawSync } from "node:zlib";
+import { deflateRawSync } from "node:zlib";
 import type { Type } from "avsc";
+import { decompressed } from "./decompressed.js";
 
 export type AvroSchema = string | readonly AvroSchema[] | AvroObject;
 
@@ -104,11 +105,11 @@ export async function* avroBlocks<T>(bytes: Buffer, naming: Naming): AsyncGenera
   const file = new Records(bytes);
   const { meta, sync } = file.next<Header>(header);
   const type = await typeOf(String(meta["avro.schema"]), naming);
-  const decompress = await decompressorOf(String(meta["avro.codec"] ?? "null"));
+  const codec = String(meta["avro.codec"] ?? "null");
   while (!file.hasEnded) {
     const stored = file.next<{ count: number; data: Buffer; sync: Buffer }>(block);
     if (!stored.sync.equals(sync)) throw new Error("a block does not end in the file's marker");
-    const records = new Records(decompress(stored.data));
+    const records = new Records(await decompressed(codec, stored.data));
     yield Array.from({ length: stored.count }, () => records.next<T>(type));
   }
 }
@@ -150,21 +151,4 @@ class Records {
     this.#at = offset;
     return value as T;
   }
-}
-
-async function decompressorOf(codec: string): Promise<(bytes: Buffer) => Buffer> {
-  if (codec === "null") return (bytes) => bytes;
-  if (codec === "deflate") return (bytes) => inflateRawSync(bytes);
-  if (codec === "zstandard") {
-    const { decompressZstd } = await import("hyparquet-compressors");
-    return (bytes) => Buffer.from(decompressZstd(bytes));
-  }
-  if (codec !== "snappy") throw new Error(`it is compressed with ${codec}, which Fanfold cannot read`);
-  const { decompressPage } = await import("hyparquet/src/datapage.js");
-  return (bytes) => {
-    // The data begins with its length as a varint, and ends in a checksum.
-    const digits = bytes.subarray(0, bytes.findIndex((byte) => byte < 0x80) + 1);
-    const length = digits.reduceRight((sum, byte) => sum * 0x80 + (byte & 0x7f), 0);
-    return Buffer.from(decompressPage(bytes.subarray(0, -4), length, "SNAPPY", undefined));
-  };
 }

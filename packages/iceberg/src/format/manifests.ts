@@ -76,6 +76,10 @@ export function valueFor<T>(values: ByField<T>, id: number): T | undefined {
   return values?.find(({ key }) => key === id)?.value;
 }
 
+export function isData({ content = contents.data }: Manifest): boolean {
+  return content === contents.data;
+}
+
 /** Returns false if a manifest only records the removal of files. */
 export function hasLiveFiles({
   added_files_count: added,

@@ -55,8 +55,17 @@ export interface Metadata {
 const formatVersionMax = 3;
 export const firstPartitionId = 1000;
 
+/** Leaves `snapshot-log` empty. Fanfold does not use it, and a catalog sends all of it even without the snapshots. */
 export function parseJson<T>(bytes: Buffer): T {
-  return exactValue(bytes.toString()) as T;
+  const key = '"snapshot-log":[{';
+  const start = bytes.indexOf(key);
+  // Its entries have only numbers, so the first bracket ends it.
+  const end = start < 0 ? -1 : bytes.indexOf("]", start);
+  const text =
+    end < 0
+      ? bytes.toString()
+      : bytes.toString("utf8", 0, start + key.length - 1) + bytes.toString("utf8", end);
+  return exactValue(text) as T;
 }
 
 /** Like `JSON.stringify`, but it writes a bigint as a number. */
@@ -144,7 +153,8 @@ export function currentSnapshot(metadata: Metadata): Snapshot | undefined {
 
 /**
  * Returns the snapshots after `since` up to `last`, oldest first; undefined if some have expired, or `since` is not an ancestor.
- * `since` itself may have expired.
+ * `since` itself may have expired. With `since.sequence`, the first result may have no parent, and only its manifests can tell whether
+ * it follows `since` or replaces the table.
  */
 export function snapshotsAfter(
   metadata: Metadata,

@@ -1,8 +1,8 @@
 /** One state of a table: its metadata, and the way to its manifests. */
-import { gunzipSync } from "node:zlib";
 import { FanfoldError } from "@fanfold/job";
 import { bytesOf, resolveLocation, wholeFile } from "@fanfold/stores";
 import { avroBlocks } from "./avro.js";
+import { decompressed } from "./decompressed.js";
 import { type Entry, type Manifest, naming, statuses } from "./manifests.js";
 import {
   currentSnapshot,
@@ -44,7 +44,7 @@ export class Table {
   static async at(path: string): Promise<Table> {
     const bytes = await bytesOf(await wholeFile(path));
     try {
-      return new Table(path, parseJson(bytes[0] === 0x1f ? gunzipSync(bytes) : bytes), path);
+      return new Table(path, parseJson(bytes[0] === 0x1f ? await decompressed("gzip", bytes) : bytes), path);
     } catch (error) {
       throw damaged(path, error);
     }

@@ -1,11 +1,11 @@
 /** Implements `newRows(iceberg())`. A position is a snapshot, and the new rows are in the files that its descendants have appended. */
 import { FanfoldError, type Split, warnJob } from "@fanfold/job";
-import { inParallel, requestsAtATime } from "@fanfold/stores";
 import type { Cursor, Positions, SplitOptions } from "@fanfold/tables";
-import { contents, statuses } from "../format/manifests.js";
-import { idOf, type Snapshot, snapshotsAfter, snapshotWith } from "../format/metadata.js";
+import { isData, statuses } from "../format/manifests.js";
+import { idOf, snapshotsAfter, snapshotWith } from "../format/metadata.js";
 import type { Table } from "../format/table.js";
 import { type FileSet, icebergSplits, liveFilesOf } from "./iceberg-listing.js";
+import { changesOf, dataRowsIn, type SnapshotChange } from "./snapshot-changes.js";
 import { type IcebergInput, openVersion } from "./table-version.js";
 
 interface Position {
@@ -15,7 +15,14 @@ interface Position {
   readonly name: string;
   readonly id: string;
   readonly sequence: number | undefined;
+  /** The rows in that snapshot's data files, because it may expire. Absent if an earlier release has stored it, or its manifests have no counts. */
+  readonly rows?: number | undefined;
 }
+
+type Positioned = Pick<Position, "uuid" | "name"> & { readonly key: string } & Record<
+    "since" | "until",
+    Position | undefined
+  >;
 
 const namedMax = 5;
 const loadAgain = "To load the table as it is now, use a new output.";
@@ -26,12 +33,18 @@ export async function appendedSplits(
   cursor: Cursor,
   options: SplitOptions,
 ): Promise<Split[]> {
-  const version = await openVersion(input);
+  const positionsFor = (table: Table): Positioned => {
+    const uuid = table.metadata["table-uuid"];
+    const name = input.inputs[0] === table.name ? table.metadata.location : table.name;
+    const key = keyOf({ uuid, name }, { ...cursor.since, ...cursor.until });
+    return { uuid, name, key, since: positionIn(cursor.since, key), until: positionIn(cursor.until, key) };
+  };
+  const version = await openVersion(input, ({ table, snapshot }) => {
+    const { since, until } = positionsFor(table);
+    return until !== undefined || (since !== undefined && !snapshotsAfter(table.metadata, since, snapshot));
+  });
   const { table } = version;
-  const uuid = table.metadata["table-uuid"];
-  const name = input.inputs[0] === table.name ? table.metadata.location : table.name;
-  const key = keyOf({ uuid, name }, { ...cursor.since, ...cursor.until });
-  const [since, until] = [cursor.since, cursor.until].map((each) => positionIn(each, key));
+  const { uuid, name, key, since, until } = positionsFor(table);
   if ([since, until].some((each) => each !== undefined && each.uuid !== uuid))
     throw changed(
       table,
@@ -49,19 +62,27 @@ export async function appendedSplits(
       table,
       `no longer has all snapshots since ${since?.id ?? id}, so it is unknown which rows are new. They have expired, or the table was rolled back or replaced. Keep snapshots for longer than the job pauses. ${loadAgain}`,
     );
-  const appends = appendsAmong(later, table, input, options);
-  const files =
-    since === undefined ? await liveFilesOf({ ...version, snapshot }) : await filesAddedBy(appends, table);
+  const changes = await changesOf(table, later, since?.rows);
+  const appends = appendsAmong(changes, table, input, options);
+  const files = since === undefined ? await liveFilesOf({ ...version, snapshot }) : filesAddedBy(appends);
+  const rows = since === undefined ? dataRowsIn(files.manifests) : changes.at(-1)!.rows;
+  const hasDeletes = files.manifests.some((each) => !isData(each));
   const found =
-    since === undefined
-      ? rowsIn(files)
-      : appends.reduce((sum, { summary }) => sum + Number(summary?.["added-records"]), 0);
-  const position = JSON.stringify({
-    uuid,
-    name,
-    id: id!,
-    sequence: snapshot["sequence-number"],
-  } satisfies Position);
+    since !== undefined
+      ? appends.reduce((sum, each) => sum + each.addedRows, 0)
+      : hasDeletes
+        ? Number.NaN
+        : rows;
+  // Outputs that catch up must reach the very position that the others have.
+  const position =
+    cursor.until?.[key] ??
+    JSON.stringify({
+      uuid,
+      name,
+      id: id!,
+      sequence: snapshot["sequence-number"],
+      rows: Number.isNaN(rows) ? undefined : rows,
+    } satisfies Position);
   cursor.move({ key, position, ...(Number.isSafeInteger(found) && { found }), waiting: 0 });
   return await icebergSplits(version, input, options, files);
 }
@@ -84,46 +105,32 @@ function positionIn(positions: Positions | undefined, key: string): Position | u
 }
 
 function appendsAmong(
-  snapshots: readonly Snapshot[],
+  all: readonly SnapshotChange[],
   table: Table,
   { reader }: IcebergInput,
   { warn = warnJob }: SplitOptions,
-): Snapshot[] {
-  const operationOf = ({ summary }: Snapshot): string => summary?.["operation"] ?? "unknown";
-  // A compaction is a `replace`. Its rows are those of earlier files.
-  const changes = snapshots.filter((each) => !["append", "replace"].includes(operationOf(each)));
+): SnapshotChange[] {
+  const changes = all.filter(({ type }) => type === "change").map(({ snapshot }) => snapshot);
   if (changes.length > 0 && reader.newRows?.skipsChanges !== true)
     throw changed(
       table,
-      `has deleted or changed rows in the snapshot ${idOf(changes[0]!)} (${operationOf(changes[0]!)}), but newRows() can only follow appends. To leave out such snapshots, use newRows(iceberg({ table }), { skipChanges: true }). ${loadAgain}`,
+      `has deleted or changed rows in the snapshot ${idOf(changes[0]!)} (${changes[0]!.summary?.["operation"] ?? "unknown"}), but newRows() can only follow appends. To leave out such snapshots, use newRows(iceberg({ table }), { skipChanges: true }). ${loadAgain}`,
     );
   if (changes.length > 0) {
     const more = changes.length > namedMax ? ` and ${changes.length - namedMax} more` : "";
     const text = `These snapshots of ${table.name} delete or change rows, and are left out: ${changes.slice(0, namedMax).map(idOf).join(", ")}${more}.`;
     warn({ code: "DATA_LEFT_OUT", text });
   }
-  return snapshots.filter((each) => operationOf(each) === "append");
+  return all.filter(({ type }) => type === "append");
 }
 
-async function filesAddedBy(appends: readonly Snapshot[], table: Table): Promise<FileSet> {
-  const lists = await inParallel(appends, requestsAtATime, async (snapshot) =>
-    (await table.manifestsOf(snapshot)).filter(({ added_snapshot_id: id }) => String(id) === idOf(snapshot)),
-  );
+function filesAddedBy(appends: readonly SnapshotChange[]): FileSet {
   return {
-    manifests: lists.flat(),
+    manifests: appends.flatMap(({ manifests }) => manifests),
     // An append may merge earlier manifests into its own.
     includes: ({ status, snapshot_id: id }, manifest) =>
       status === statuses.added && id === manifest.added_snapshot_id,
   };
-}
-
-/** Returns NaN if only reading the rows can tell. */
-function rowsIn({ manifests }: FileSet): number {
-  const counts = manifests.map(
-    ({ content = contents.data, added_rows_count: added, existing_rows_count: existing }) =>
-      content === contents.data ? (added ?? Number.NaN) + (existing ?? Number.NaN) : Number.NaN,
-  );
-  return counts.reduce((sum, count) => sum + count, 0);
 }
 
 function changed({ name }: Table, problem: string): FanfoldError {

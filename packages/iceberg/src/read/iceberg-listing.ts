@@ -2,7 +2,7 @@
 import { type Split, warnJob } from "@fanfold/job";
 import { inParallel, requestsAtATime } from "@fanfold/stores";
 import { checkFileCount, type PlannedFile, type SplitOptions, splitsOfFiles } from "@fanfold/tables";
-import { contents, type Entry, hasLiveFiles, type Manifest, statuses } from "../format/manifests.js";
+import { type Entry, hasLiveFiles, isData, type Manifest, statuses } from "../format/manifests.js";
 import { jsonOf } from "../format/metadata.js";
 import type { Partitioning } from "../format/partitioning.js";
 import { damaged, type Table } from "../format/table.js";
@@ -67,10 +67,6 @@ export async function icebergSplits(
   } catch (error) {
     throw damaged(table.name, error);
   }
-}
-
-function isData({ content = contents.data }: Manifest): boolean {
-  return content === contents.data;
 }
 
 async function chosenFiles(

@@ -3,7 +3,7 @@ import { ColumnNames } from "@fanfold/formats";
 import { catalogScheme, FanfoldError, type ParquetSpec, type ReaderSpec, type Warn } from "@fanfold/job";
 import type { LoggedColumn, TableInput } from "@fanfold/tables";
 import { Catalog } from "../catalog/catalog.js";
-import { type Snapshot, schemaOf, snapshotWith } from "../format/metadata.js";
+import { type Metadata, type Snapshot, schemaOf, snapshotWith } from "../format/metadata.js";
 import { allFields, declarationOf, type Field, kindOf, scalarTypeOf } from "../format/schema.js";
 import { Table } from "../format/table.js";
 import type { DeclaredColumn } from "./file-choice.js";
@@ -19,22 +19,29 @@ export interface TableVersion {
 }
 
 /** @throws `INPUT_NOT_FOUND`, `INPUT_UNSUPPORTED`, `INPUT_CORRUPT`, `INPUT_UNREADABLE`, `USAGE` */
-export async function openVersion({ inputs, reader }: IcebergInput): Promise<TableVersion> {
+export async function openVersion(
+  { inputs, reader }: IcebergInput,
+  needsHistory: (version: Pick<TableVersion, "table" | "snapshot">) => boolean = () => false,
+): Promise<TableVersion> {
   const [path = ""] = inputs;
   if (inputs.length !== 1 || !(path.startsWith(catalogScheme) || /\.json(?:\.gz)?$/.test(path)))
     throw new FanfoldError(
       "USAGE",
       `iceberg() reads one table, but it got ${inputs.length === 1 ? path : `${inputs.length} paths`}. Name it with iceberg({ table }), or give the path of its latest file in metadata/.`,
     );
-  const { table, isVended } = path.startsWith(catalogScheme)
-    ? await fromCatalog(path.slice(catalogScheme.length))
-    : { table: await Table.at(path), isVended: false };
-  const { metadata } = table;
   const wanted = reader.table?.snapshot ?? "main";
-  if (wanted === "main")
-    return { table, snapshot: table.current, columns: schemaOf(metadata).fields, isVended };
-  const ref = Object.entries(metadata.refs ?? {}).find(([name]) => name === wanted)?.[1];
-  const snapshot = snapshotWith(metadata, ref?.["snapshot-id"] ?? wanted);
+  const refIn = ({ metadata }: Table): NonNullable<Metadata["refs"]>[string] | undefined =>
+    Object.entries(metadata.refs ?? {}).find(([name]) => name === wanted)?.[1];
+  const snapshotIn = (table: Table): Snapshot | undefined =>
+    wanted === "main" ? table.current : snapshotWith(table.metadata, refIn(table)?.["snapshot-id"] ?? wanted);
+  const { table, isVended } = path.startsWith(catalogScheme)
+    ? await fromCatalog(path.slice(catalogScheme.length), (table) => {
+        const snapshot = snapshotIn(table);
+        return (snapshot === undefined && wanted !== "main") || needsHistory({ table, snapshot });
+      })
+    : { table: await Table.at(path), isVended: false };
+  const [{ metadata }, ref, snapshot] = [table, refIn(table), snapshotIn(table)];
+  if (wanted === "main") return { table, snapshot, columns: schemaOf(metadata).fields, isVended };
   if (snapshot === undefined)
     throw notFound(
       table.name,
@@ -48,9 +55,12 @@ export async function openVersion({ inputs, reader }: IcebergInput): Promise<Tab
   return { table, snapshot, columns: schema.fields, isVended };
 }
 
-async function fromCatalog(name: string): Promise<Pick<TableVersion, "table" | "isVended">> {
+async function fromCatalog(
+  name: string,
+  needsHistory: (table: Table) => boolean,
+): Promise<Pick<TableVersion, "table" | "isVended">> {
   const catalog = Catalog.current();
-  const table = await catalog.load(name, "rows");
+  const table = await catalog.load(name, { purpose: "rows", needsHistory });
   if (table === undefined)
     throw notFound(name, "is not in the catalog. Check its name, and ICEBERG_WAREHOUSE.");
   return { table, isVended: await catalog.vends(name) };

@@ -24,7 +24,7 @@ import { Table } from "../format/table.js";
 import { NewSnapshot } from "./new-snapshot.js";
 import { checkInPartition, checkLosses, filesReplacedBy, replacementOf } from "./replaced-files.js";
 import { folderIn } from "./table-layout.js";
-import { jobNote, TableTarget } from "./table-target.js";
+import { jobNote, latestJobsOf, TableTarget } from "./table-target.js";
 import { filesOfTasks, removeTaskManifests } from "./task-manifests.js";
 
 /** Each lost race means that another writer has committed, so only a continuously written table approaches this limit. */
@@ -66,8 +66,9 @@ export class IcebergOutput implements CatalogOutput {
 
   open(read: readonly string[]): ReturnType<CatalogOutput["open"]> {
     return asOutput(async () => {
-      const layout = this.#target.layoutIn(await this.#created());
-      const description = JSON.stringify({ ...layout, isVended: await Catalog.current().vends(this.place) });
+      const table = await this.#created();
+      const [layout, isVended] = [this.#target.layoutIn(table), await Catalog.current().vends(this.place)];
+      const description = JSON.stringify({ ...layout, isVended, lastJob: latestJobsOf(table).at(-1) });
       return { table: this.#basisOf(layout.dataFolder, read), description };
     });
   }
@@ -223,7 +224,7 @@ export class IcebergOutput implements CatalogOutput {
   }
 
   #load(): Promise<Table | undefined> {
-    return Catalog.current().load(this.place);
+    return Catalog.current().load(this.place, { needsHistory: (table) => this.#target.needsHistory(table) });
   }
 
   async #existing(): Promise<Table> {

@@ -1,6 +1,6 @@
 /** Writes the manifests and the manifest list of a job's snapshot, for one state of its table. */
 import { randomUUID } from "node:crypto";
-import { inParallel } from "@fanfold/stores";
+import { inParallel, requestsAtATime } from "@fanfold/stores";
 import { avroFile } from "../format/avro.js";
 import {
   contents,
@@ -18,15 +18,19 @@ import { idOf, jsonOf, type Snapshot, schemaOf } from "../format/metadata.js";
 import { type Partitioning, partitionRecord } from "../format/partitioning.js";
 import type { Table } from "../format/table.js";
 import { compare, toBytes, type Value } from "../format/values.js";
+import { entriesPerManifest, manifestMerges } from "./manifest-merges.js";
 import type { Replacement } from "./replaced-files.js";
 import { writeDurably } from "./task-manifests.js";
 
-/** With twenty columns, such a manifest has about a megabyte. */
-const entriesPerManifest = 4000;
 /** Each holds all its entries in memory. */
 const rewritesAtATime = 4;
 /** Version 1 requires this field, which no program reads. */
 const blockBytes = 64 * 1024 * 1024;
+
+interface Merge {
+  readonly sources: readonly string[];
+  readonly manifest: Manifest;
+}
 
 export class NewSnapshot {
   readonly id: bigint;
@@ -34,6 +38,8 @@ export class NewSnapshot {
   readonly #folder: string;
   /** The manifests of the job's own files do not depend on the parent, so each try with the same format version shares them. */
   readonly #own = new Map<number, readonly Manifest[]>();
+  /** The same holds for merged manifests, as long as the parent has all their sources. */
+  readonly #merges = new Map<number, readonly Merge[]>();
 
   constructor(id: bigint, added: readonly DataFile[], folder: string) {
     this.id = id;
@@ -61,7 +67,8 @@ export class NewSnapshot {
     );
     const firstRowId = Number(metadata["next-row-id"] ?? 0);
     let nextRowId = firstRowId;
-    const manifests = [...(await this.#ownManifests(table)), ...kept].map((manifest): Manifest => {
+    const all = await this.#merged(table, [...(await this.#ownManifests(table)), ...kept]);
+    const manifests = all.map((manifest): Manifest => {
       const isOwn = manifest.added_snapshot_id === this.id;
       const { content = contents.data, sequence_number: own = isOwn ? sequence : 0 } = manifest;
       const listed = {
@@ -123,6 +130,41 @@ export class NewSnapshot {
     }
     this.#own.set(version, manifests);
     return manifests;
+  }
+
+  /** Replaces small manifests of earlier snapshots by merged ones. */
+  async #merged(table: Table, manifests: readonly Manifest[]): Promise<readonly Manifest[]> {
+    const version = table.metadata["format-version"];
+    const kept = manifests.filter(({ added_snapshot_id: id }) => id !== this.id);
+    if (!this.#merges.has(version)) {
+      const groups = manifestMerges(table.metadata, kept, manifests.length - kept.length);
+      // The commit is right without a merge, so it does not fail with one.
+      const merges = await inParallel(groups, 1, (group) => this.#merge(table, group).catch(() => []));
+      this.#merges.set(version, merges.flat());
+    }
+    const keys = new Set(kept.map(keyOf));
+    const replacements = new Map(
+      this.#merges
+        .get(version)!
+        .filter(({ sources }) => sources.every((key) => keys.has(key)))
+        .flatMap(({ sources, manifest }) => sources.map((key) => [key, manifest] as const)),
+    );
+    return [...new Set(manifests.map((each) => replacements.get(keyOf(each)) ?? each))];
+  }
+
+  /** Each file keeps its snapshot, its row ids and its sequence numbers, by which deletes apply to it. */
+  async #merge(table: Table, group: readonly Manifest[]): Promise<Merge> {
+    const lists = await inParallel(group, requestsAtATime, async (manifest) => {
+      const blocks: Entry[][] = [];
+      for await (const block of table.entriesOf(manifest)) blocks.push(block);
+      return blocks.flat();
+    });
+    const entries = lists
+      .flat()
+      .filter(({ status }) => status !== statuses.deleted)
+      .map((entry) => ({ ...entry, status: statuses.existing }));
+    const manifest = await this.#write(table, table.partitioning(), contents.data, entries);
+    return { sources: group.map(keyOf), manifest };
   }
 
   /** Removed files stay listed as deleted, because the expiry of snapshots finds them that way. */
@@ -215,6 +257,11 @@ export class NewSnapshot {
       ),
     };
   }
+}
+
+/** Another writer may give row ids to a manifest of an upgraded table. */
+function keyOf({ manifest_path: path, first_row_id: firstRowId }: Manifest): string {
+  return `${firstRowId} ${path}`;
 }
 
 /** A reader binds a manifest's spec to its schema, which must therefore have the spec's columns. */

@@ -16,7 +16,7 @@ import {
 } from "@fanfold/job";
 import { type Destination, descriptionIn, type PublishRequest } from "@fanfold/tables";
 import { hasLiveFiles, type Manifest } from "../format/manifests.js";
-import { schemaOf, snapshotsAfter } from "../format/metadata.js";
+import { idOf, schemaOf, snapshotsAfter } from "../format/metadata.js";
 import type { Table } from "../format/table.js";
 import { Misfit } from "./column-fit.js";
 import { invalid, type NewTable, newTableOf, partitionFieldsOf } from "./new-table.js";
@@ -62,6 +62,18 @@ export class TableTarget {
   get written(): TableLayout {
     const { isVended: _, ...layout } = JSON.parse(descriptionIn(this.destination, this.output)!);
     return layout;
+  }
+
+  /** Whether the job's checks need more snapshots than the table's current one. */
+  needsHistory(table: Table): boolean {
+    const description = descriptionIn(this.destination, this.output);
+    if (description === undefined) return false;
+    // While the list has the job that was its last before this one began, it has all later ones.
+    if (!latestJobsOf(table).includes(JSON.parse(description).lastJob)) return true;
+    const read = this.destination.basis?.tables.find(
+      ({ root, isRead }) => isRead && root === this.written.dataFolder,
+    );
+    return read !== undefined && read.snapshot !== (table.current && idOf(table.current));
   }
 
   get replacesPartitions(): boolean {
@@ -226,6 +238,10 @@ export class TableTarget {
       `is partitioned by ${names.join(", ") || "nothing"}, but the job's partitionBy is ${JSON.stringify(this.#partitionBy)}`,
     );
   }
+}
+
+export function latestJobsOf({ metadata }: Table): readonly string[] {
+  return metadata.properties[jobsProperty]?.split(",") ?? [];
 }
 
 export function hasCommit({ metadata }: Table, jobId: string): boolean {

@@ -3,7 +3,8 @@
  * and reports that checksum. So the log does not grow with the files, and those of attempts that have lost are never found.
  */
 import { createHash } from "node:crypto";
-import { filesAt, inParallel, requestsAtATime } from "@fanfold/stores";
+import { isDiskFull } from "@fanfold/records";
+import { filesAt, inParallel, outputError, requestsAtATime } from "@fanfold/stores";
 import { avroFile } from "../format/avro.js";
 import {
   type DataFile,
@@ -44,6 +45,11 @@ export async function removeTaskManifests(folder: string, checksums: readonly st
 }
 
 export async function writeDurably(folder: string, name: string, bytes: Uint8Array): Promise<void> {
-  const staged = await (await filesAt(pathOf(folder))).stage(bytes);
-  await staged.replace(name).finally(() => staged.discard());
+  const path = pathOf(folder);
+  try {
+    const staged = await (await filesAt(path)).stage(bytes);
+    await staged.replace(name).finally(() => staged.discard());
+  } catch (error) {
+    throw isDiskFull(error) ? outputError(`${path}/${name}`, error) : error;
+  }
 }
