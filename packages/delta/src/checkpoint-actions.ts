@@ -14,7 +14,7 @@ const fields = ["add", "remove", "protocol", "metaData", "txn", "domainMetadata"
 let decoded: { readonly identity: Buffer; readonly actions: readonly Action[] } | undefined;
 const decodedActionsMax = 10_000;
 /** A checkpoint up to this size is read whole, and recognized by its content. */
-export const smallCheckpointBytes: number = 256 * 1024;
+export const smallCheckpointBytes: number = 64 * 1024;
 
 export async function* checkpointActions(
   range: InputRange,
