@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 type Programs = Readonly<Record<string, readonly [path: string, summary: string]>>;
 
 const benchmarks: Programs = {
+  age: ["speed/age/age", "the cost of a run after 100 to 100,000 earlier ones"],
   async: ["chaos/async-steps", "async steps against a service with a rate limit"],
   cluster: ["chaos/scale", "many workers, tasks and jobs"],
   consensus: ["speed/consensus", "throughput and latency of the replicated log"],

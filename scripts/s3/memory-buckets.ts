@@ -66,7 +66,8 @@ export function operationOf(method: string, url: string, headers: IncomingHttpHe
 export class MemoryBuckets {
   readonly #objects = new Map<string, Content & Start>();
   readonly #uploads = new Map<string, OpenUpload>();
-  #sorted: readonly string[] | undefined;
+  /** Is made by the first listing, and then kept in order, because a bucket may have very many objects. */
+  #sorted: string[] | undefined;
   #serial = 0;
 
   /** @param path `bucket/key` */
@@ -79,13 +80,19 @@ export class MemoryBuckets {
   }
 
   remove(path: string): void {
-    if (this.#objects.delete(path)) this.#sorted = undefined;
+    if (this.#objects.delete(path)) this.#sorted?.splice(placeOf(path, this.#sorted), 1);
   }
 
   /** Returns the paths with this prefix, in the order of a listing. */
   paths(prefix = ""): string[] {
+    return [...this.#pathsFrom(prefix, prefix)];
+  }
+
+  *#pathsFrom(prefix: string, first: string): Generator<string> {
     this.#sorted ??= [...this.#objects.keys()].sort(byCodePoints);
-    return this.#sorted.filter((path) => path.startsWith(prefix));
+    const sorted = this.#sorted;
+    const start = Math.max(placeOf(prefix, sorted), placeOf(first, sorted));
+    for (let at = start; sorted[at]?.startsWith(prefix); at += 1) yield sorted[at]!;
   }
 
   /** The paths of the uploads that were neither completed nor aborted. */
@@ -135,7 +142,7 @@ export class MemoryBuckets {
 
   #keep(path: string, object: Content & Start): Reply {
     const present = this.#objects.get(path);
-    if (present === undefined) this.#sorted = undefined;
+    if (present === undefined) this.#sorted?.splice(placeOf(path, this.#sorted), 0, path);
     if (object.serial > (present?.serial ?? 0)) this.#objects.set(path, object);
     return { status: 200, headers: { etag: object.etag } };
   }
@@ -193,7 +200,7 @@ export class MemoryBuckets {
       encoding === "url" ? encodeURIComponent(name).replaceAll("%2F", "/").replaceAll("%20", "+") : name;
     const [contents, folders]: [string[], string[]] = [[], []];
     let [last, isTruncated] = [after, false];
-    for (const path of this.paths(bucket + prefix)) {
+    for (const path of this.#pathsFrom(bucket + prefix, bucket + after)) {
       const key = path.slice(bucket.length);
       const cut = delimiter ? key.indexOf(delimiter, prefix.length) : -1;
       const name = cut < 0 ? key : key.slice(0, cut + delimiter!.length);
@@ -284,6 +291,17 @@ function partsPage({ parts }: OpenUpload, marker: number): Reply {
       entry("Part", { PartNumber: number, ETag: etag, Size: bytes.length }),
     ),
   ]);
+}
+
+/** Returns the number of paths that sort before this one. */
+function placeOf(path: string, sorted: readonly string[]): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (byCodePoints(sorted[middle]!, path) < 0) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 /** Compares texts as their UTF-8 bytes compare. */
