@@ -18,10 +18,10 @@ export function withKey(spec: JobSpec, code: Compiled): JobSpec {
   }
 }
 
+/** `identityOf` judges custom sinks. */
 function takesKey(sink: object): boolean {
   const extension = extensionOf(sink);
-  if (extension === undefined)
-    return (sink as { honors?: readonly string[] }).honors?.includes("once") === true;
+  if (extension === undefined) return true;
   // A sink of 0.10.0 shows its batches only by `flow`.
   return !extension.commitsInBatches && extension.flow === undefined;
 }

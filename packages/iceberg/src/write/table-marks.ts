@@ -17,13 +17,21 @@ export function markNote(before: number, after: number): string {
   return `${before} ${after}`;
 }
 
+/** Whether the property tells the mark without any earlier snapshot. */
+export function isCurrentMark(metadata: Metadata, property: string): boolean {
+  const [[stored, id], current] = [
+    metadata.properties[property]?.split(" ") ?? [],
+    currentSnapshot(metadata),
+  ];
+  return stored !== undefined && (id === undefined || id === (current && idOf(current)));
+}
+
 /** Returns the mark that matches the table's rows: 0 for none, and undefined if the snapshots that would tell have expired. */
 export function markIn(metadata: Metadata, property: string, isKey: boolean): number | undefined {
   const [stored, id, sequence] = metadata.properties[property]?.split(" ") ?? [];
-  const current = currentSnapshot(metadata);
-  if (stored !== undefined && (id === undefined || id === (current && idOf(current)))) return Number(stored);
+  if (isCurrentMark(metadata, property)) return Number(stored);
   const byId = new Map(metadata.snapshots.map((each) => [idOf(each), each]));
-  const lineage = lineageOf(current, byId);
+  const lineage = lineageOf(currentSnapshot(metadata), byId);
   const ids = new Set(
     lineage.flatMap((each) => [idOf(each), String(each["parent-snapshot-id"] ?? idOf(each))]),
   );

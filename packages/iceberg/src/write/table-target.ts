@@ -22,7 +22,7 @@ import { Misfit } from "./column-fit.js";
 import { invalid, type NewTable, newTableOf, partitionFieldsOf } from "./new-table.js";
 import { checkOneSpec, statedPartition } from "./replaced-files.js";
 import { layoutOf, type TableLayout } from "./table-layout.js";
-import { forgetsNote, markIn, markNote, markText } from "./table-marks.js";
+import { forgetsNote, isCurrentMark, markIn, markNote, markText } from "./table-marks.js";
 
 const jobsProperty = "fanfold.jobs";
 const oncePrefix = "fanfold.once.";
@@ -66,6 +66,8 @@ export class TableTarget {
 
   /** Whether the job's checks need more snapshots than the table's current one. */
   needsHistory(table: Table): boolean {
+    const { once, loading } = this.destination;
+    if ((once ?? loading) !== undefined && !isCurrentMark(table.metadata, this.#markProperty)) return true;
     const description = descriptionIn(this.destination, this.output);
     if (description === undefined) return false;
     // While the list has the job that was its last before this one began, it has all later ones.
