@@ -92,6 +92,7 @@ describe.each(["files", "delta"] as const)("in an output of %s", (kind) => {
     expect(await shop.load({ name: "orders", recover: "name=load" })).toBe(0);
     shop.put("in/b.jsonl", 3);
     expect([await shop.load({ name: "orders" }), await shop.ids()]).toEqual([1, "1,2,3"]);
+    await expect(shop.load()).rejects.toThrow("load was renamed to orders");
   });
 
   it("a first load into a table with rows may fail and be repeated", async () => {
@@ -161,6 +162,60 @@ describe("a loaded file", () => {
     await shop.load({ recover: "ignore" }, "disk/2/tue");
     expect([await shop.load({}, "disk/2/tue"), await shop.ids()]).toEqual([0, "1,1"]);
   });
+});
+
+describe("a file that moves", () => {
+  it("is known if it was delivered again before, in a run without new files", async () => {
+    const shop = new Shop("files");
+    shop.put("in/a.jsonl", 1);
+    await shop.load();
+    cpSync(shop.at("in/a.jsonl"), shop.at("upload"));
+    renameSync(shop.at("upload"), shop.at("in/a.jsonl"));
+    await shop.load();
+    shop.put("in/b.jsonl", 2);
+    renameSync(shop.at("in/a.jsonl"), shop.at("in/done.jsonl"));
+    expect([await shop.load(), await shop.load(), await shop.ids()]).toEqual([1, 0, "1,2"]);
+  });
+
+  it("to another disk stops the load, unlike another file with its size and time", async () => {
+    const shop = new Shop("files");
+    const replace = (name: string, id: number) => {
+      shop.put(`next/${name}`, id);
+      utimesSync(shop.at(`next/${name}`), 1e6, 1e6);
+      rmSync(shop.at("in"), { recursive: true, force: true });
+      renameSync(shop.at("next"), shop.at("in"));
+      return shop.load();
+    };
+    expect([await replace("a.jsonl", 1), await replace("b.jsonl", 2)]).toEqual([1, 1]);
+    await expect(replace("done/b.jsonl", 2)).rejects.toThrow("resemble those");
+    expect([await shop.load({ recover: "ignore" }), await shop.load(), await shop.ids()]).toEqual([
+      0,
+      0,
+      "1,2",
+    ]);
+  });
+
+  it("through the names of a rotated log is loaded once", async () => {
+    const shop = new Shop("files");
+    for (const id of [1, 2, 3, 4]) {
+      for (let age = id - 1; age > 0; age -= 1)
+        renameSync(shop.at(`in/${age - 1}.jsonl`), shop.at(`in/${age}.jsonl`));
+      shop.put("in/0.jsonl", id);
+      await shop.load({}, "in", { ifChanged: "load" });
+    }
+    expect(await shop.ids()).toBe("1,2,3,4");
+  });
+});
+
+it("a folder that has lost its manifest is not loaded again", async () => {
+  const shop = new Shop("files");
+  shop.put("in/a.jsonl", 1);
+  await shop.load();
+  rmSync(shop.at("lake/_SUCCESS"));
+  shop.put("in/b.jsonl", 2);
+  const refusal = await shop.load().then(String, ({ message }: Error) => message);
+  await shop.load({ recover: /list=\d+/.exec(refusal)?.[0] ?? expect.fail(refusal) });
+  expect(await shop.ids()).toBe("1,2");
 });
 
 describe("a Delta table", () => {

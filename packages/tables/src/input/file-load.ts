@@ -122,11 +122,6 @@ export class FileLoad {
     return { files: this.#read.size, waiting: this.#waiting };
   }
 
-  /** Whether the user has said to leave out files, which must then be recorded. */
-  get hasIgnored(): boolean {
-    return this.#all("restated").some(([, { state }]) => state !== "same");
-  }
-
   /** The message with which the run fails, if it cannot tell whether some files are new. */
   get changed(): string | undefined {
     const pathsOf = (wanted: FileRecord["state"]): string[] =>
@@ -170,12 +165,26 @@ export class FileLoad {
         ...(identity ? [identity, await digestOf(path)] : []),
       ]);
     }
+    const all = [...lines, ...(await this.#restated()).map((line) => line.slice(1))];
+    return (load) => all.map((line) => [load, ...line] as unknown as LoadedFile);
+  }
+
+  /** Call it for a run that commits nothing, so that later runs still know these files after a further move. */
+  async noteRestated(): Promise<void> {
+    const { lists, from } = this.#step;
+    if (this.#all("restated").length > 0) await lists.addToNote(from, { seen: await this.#restated() });
+  }
+
+  /** The lines count as later than those of the last load. */
+  async #restated(): Promise<readonly LoadedFile[]> {
+    const { load, note } = this.#step;
+    const lines = new Map(note.seen?.map((line) => [line[1], line]));
     for (const [file, { line, state }] of this.#all("restated")) {
       const { path, identity = "" } = file;
       const digest = identity && ((state === "same" && line[4]) || (await digestOf(path)));
-      lines.push([path, versionOf(file), identity, digest, firstOf(line)]);
+      lines.set(path, [load + 0.5, path, versionOf(file), identity, digest, firstOf(line)]);
     }
-    return (load) => lines.map((line) => [load, ...line] as unknown as LoadedFile);
+    return [...lines.values()].filter(([, path]) => !this.#read.has(path));
   }
 
   #all(kind: "restated" | "unclear"): readonly (readonly [FoundFile, FileRecord])[] {
@@ -190,10 +199,11 @@ export class FileLoad {
 
   async #sort(files: readonly FoundFile[], { inputs, reader }: Input): Promise<Sorted> {
     const [step, { out, recover, warn }, { ifChanged }] = [this.#step, this.#options, reader.newFiles!];
-    const records = await recordsOf(files, () => step.lists.filesOf(step.ahead[0] ?? step.from), {
-      out,
-      inputs,
-    });
+    async function* lines(): AsyncGenerator<readonly LoadedFile[]> {
+      yield step.note.seen ?? [];
+      yield* step.lists.filesOf(step.ahead[0] ?? step.from);
+    }
+    const records = await recordsOf(files, lines, { out, inputs });
     const repaired = await this.#repaired(records);
     const result: Sorted = {
       fresh: [],
@@ -262,7 +272,7 @@ export class FileLoad {
       identity ? [path, renameKey(identity, version)] : [path];
     const changed: FoundFile[] = [];
     for (const [file, { line }] of records)
-      if (line[2] !== versionOf(file) && line[0] <= this.#step.load && (await wasSkipped(line)))
+      if (line[2] !== versionOf(file) && firstOf(line)[0] <= this.#step.load && (await wasSkipped(line)))
         changed.push(file);
     // A file that was skipped under `--reload` has rows from an earlier load.
     const unused = new Set(changed.flatMap((file) => namesOf(records.get(file)!.line)));

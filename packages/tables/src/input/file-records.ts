@@ -1,6 +1,6 @@
 /** Finds the lines of a list (`loaded-files.ts`) that stand for the files of a listing, and tells whether the files have changed. */
 import { createHash } from "node:crypto";
-import { closeSync, openSync, readSync } from "node:fs";
+import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import { posix } from "node:path";
 import { inTurns, type Steps } from "@fanfold/stores";
 import type { FoundFile } from "./file-finder.js";
@@ -18,6 +18,9 @@ export interface Places {
   readonly inputs: readonly string[];
 }
 
+/** Limits the comparisons for one line, because an archive may give all its files one size and time. */
+const alikeMax = 100;
+
 /** Finds the latest line of each file: by its path, by its identity, or as a part of a project that has moved. */
 export async function recordsOf(
   files: readonly FoundFile[],
@@ -26,20 +29,32 @@ export async function recordsOf(
 ): Promise<ReadonlyMap<FoundFile, FileRecord>> {
   const byPath = new Map(files.map((file) => [file.path, file]));
   const found = new Map<FoundFile, LoadedFile>();
-  const note = (file: FoundFile, line: LoadedFile): unknown =>
-    line[0] > (found.get(file)?.[0] ?? 0) && found.set(file, line);
+  const note = (file: FoundFile, line: LoadedFile): void => {
+    const known = found.get(file);
+    // A rotated log takes the path of another loaded file.
+    const isVery = (each: LoadedFile): number =>
+      Number(each[3] === file.identity && each[2] === versionOf(file));
+    if (known === undefined || ((file.identity && isVery(line) - isVery(known)) || line[0] - known[0]) > 0)
+      found.set(file, line);
+  };
   for await (const batch of lines())
     for (const line of batch) if (byPath.has(line[1])) note(byPath.get(line[1])!, line);
   const unknown = files.filter((file) => found.get(file)?.[2] !== versionOf(file));
   const byIdentity = grouped(unknown, (file) => file.identity && renameKey(file.identity, versionOf(file)));
   const byName = grouped(unknown, ({ path }) => posix.basename(path));
+  const byVersion = grouped(unknown, (file) => file.identity && versionOf(file));
+  const alike = new Map<FoundFile, LoadedFile>();
   const [elsewhere, endings] = [new Map<FoundFile, LoadedFile[]>(), new Endings(places)];
   const namesakes = new Map<string, ReadonlyMap<string, FoundFile[]>>();
   for await (const batch of unknown.length === 0 ? [] : lines())
     for (const line of batch) {
       for (const file of (line[3] && byIdentity.get(renameKey(line[3], line[2]))) || []) note(file, line);
       const name = posix.basename(line[1]);
-      if (byPath.has(line[1]) || !byName.has(name)) continue;
+      if (byPath.has(line[1])) continue;
+      const ofVersion = (line[4] && byVersion.get(line[2])) || [];
+      for (const file of ofVersion.length <= alikeMax ? ofVersion : [])
+        if (!alike.has(file) || file.path.endsWith(`/${name}`)) alike.set(file, line);
+      if (!byName.has(name)) continue;
       // A table of many folders may have the same name in each.
       const byEnding =
         namesakes.get(name) ?? grouped(byName.get(name)!, ({ path }) => endings.shorterOf(path));
@@ -65,6 +80,10 @@ export async function recordsOf(
       records.set(file, { line, state: isSame ? "same" : mayBeSame ? "copy" : "changed" });
     else if (mayBeSame) records.set(file, { line, state: "copy" });
   }
+  // A move to another disk keeps the time and the content of a file, but not its identity.
+  for (const [file, line] of alike)
+    if (!records.has(file) && !existsSync(line[1]) && (await hasContentOf(line, file)))
+      records.set(file, { line, state: "copy" });
   return records;
 }
 

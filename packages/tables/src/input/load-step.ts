@@ -6,8 +6,8 @@
  * but its list, and is safe even if that run is still alive.
  */
 import { type Basis, FanfoldError, type OutputMark } from "@fanfold/job";
-import { LoadedFiles, type LoadRecord } from "./loaded-files.js";
-import { adoptedMarks, checkNotRenamed, type LoadOutputs } from "./unmarked-outputs.js";
+import { type ListNote, LoadedFiles, type LoadRecord } from "./loaded-files.js";
+import { adoptedMarks, checkNotRenamed, checkSuccessor, type LoadOutputs } from "./unmarked-outputs.js";
 
 export interface StepOptions extends LoadOutputs {
   readonly out: string;
@@ -21,6 +21,8 @@ export class LoadStep {
   /** The other marks, earliest first. If there are any, the run ends at the first. */
   readonly ahead: readonly number[];
   adopted: NonNullable<Basis["adopted"]> = [];
+  /** The note of the list that the run compares its files with. */
+  note: ListNote = {};
   readonly #options: StepOptions;
 
   private constructor(
@@ -54,10 +56,12 @@ export class LoadStep {
       if (earlier.load > 0 && (await lists.markAt(later.mark, earlier.load)) !== earlier.mark)
         throw new FanfoldError(
           "OUTPUT_UNWRITABLE",
-          `${earlier.place} and ${later.place} were loaded by separate runs of ${options.name}, with different files or rows. Load them with two jobs, or remove one of them so that it is loaded again.`,
+          `${earlier.place} and ${later.place} were loaded by separate runs of ${options.name}, with different files or rows. Load them with two jobs, or give one of them a new name or table, which is then loaded from the beginning.`,
         );
     }
-    return Object.assign(new LoadStep(options, lists, steps), { adopted });
+    const note = await lists.noteOf((steps[1] ?? steps[0]!).mark);
+    await checkSuccessor(lists, given, { ...note, adopted });
+    return Object.assign(new LoadStep(options, lists, steps), { adopted, note });
   }
 
   get isCatchingUp(): boolean {

@@ -67,6 +67,14 @@ export interface ListHead {
   readonly atMs?: number;
 }
 
+/** The facts about a list that runs have found without committing a later one. */
+export interface ListNote {
+  /** Loaded files that have got another path or time. */
+  readonly seen?: readonly LoadedFile[];
+  /** By output: the job that the user has named as the successor of the list's own. */
+  readonly renamed?: Readonly<Record<string, string>>;
+}
+
 export interface StoredList extends ListHead {
   readonly id: number;
   readonly atMs: number;
@@ -144,6 +152,17 @@ export class LoadedFiles {
   async addSkipped(mark: number, paths: readonly string[]): Promise<void> {
     const staged = await this.#files.stage(Buffer.from(JSON.stringify(paths)));
     await staged.create(`${mark}.skipped.json`).finally(staged.discard);
+  }
+
+  async noteOf(mark: number): Promise<ListNote> {
+    return JSON.parse((mark !== 0 && (await this.#files.note(`${mark}.note.json`))?.text) || "{}");
+  }
+
+  async addToNote(mark: number, facts: ListNote): Promise<void> {
+    const staged = await this.#files.stage(
+      Buffer.from(JSON.stringify({ ...(await this.noteOf(mark)), ...facts })),
+    );
+    await staged.replace(`${mark}.note.json`).finally(staged.discard);
   }
 
   async skippedOf(mark: number): Promise<ReadonlySet<string>> {
@@ -301,7 +320,7 @@ export class LoadedFiles {
 
   #unreadable(id: number, problem: string): FanfoldError {
     const path = this.#pathOf(id);
-    const message = withFlags`${path} ${problem}, so it is unknown what the job has loaded. Use the --out folder of its earlier runs, or restore ${loadsFolder} there. To load everything again, give the job another name.`;
+    const message = withFlags`${path} ${problem}, so it is unknown what the job has loaded. Use the --out folder of its earlier runs, or restore ${loadsFolder} there. To start again, empty the outputs, and give the job another name.`;
     return new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path } });
   }
 

@@ -42,7 +42,8 @@ export async function openLoad(options: RunOptions): Promise<RunLoad> {
       }
       const { changed } = files;
       // An adopted mark is stored even without new input, so that the next run needs no answer.
-      if (isDry || (counts.files === 0 && !hasMoved && !adopted && !files.hasIgnored)) {
+      if (isDry || (counts.files === 0 && !hasMoved && !adopted)) {
+        if (!isDry) await files.noteRestated();
         if (changed !== undefined && !isDry) throw new FanfoldError("INPUT_CHANGED", changed);
         return { load: { ...load, to: from } };
       }

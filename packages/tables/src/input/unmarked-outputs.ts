@@ -2,8 +2,8 @@
  * An output that has rows and no mark is usually new to the job, and then takes all input. But it may also have lost its mark, or have it
  * under the job's earlier name. If the lists show that, the user says which rows it has.
  */
-import { FanfoldError, type OutputMark, recoverWith } from "@fanfold/job";
-import type { LoadedFiles, StoredList } from "./loaded-files.js";
+import { type Basis, FanfoldError, type OutputMark, recoverWith } from "@fanfold/job";
+import type { ListNote, LoadedFiles, StoredList } from "./loaded-files.js";
 
 export interface NamedMark extends OutputMark {
   readonly output: string;
@@ -48,6 +48,24 @@ export async function adoptedMarks(
   return adopted.filter(({ mark }) => mark !== 0);
 }
 
+/** Records a new name at the marks of the old one, which stay in the outputs, and refuses a run under the old name. @throws `OUTPUT_UNWRITABLE` */
+export async function checkSuccessor(
+  lists: LoadedFiles,
+  { name, marks, recover }: LoadOutputs,
+  { adopted, renamed = {} }: Pick<ListNote, "renamed"> & { readonly adopted: NonNullable<Basis["adopted"]> },
+): Promise<void> {
+  for (const { output, mark } of recover.some((each) => each.startsWith("name=")) ? adopted : [])
+    await lists.addToNote(mark, { renamed: { ...(await lists.noteOf(mark)).renamed, [output]: name } });
+  const taken = marks.find(
+    ({ output, mark }) => mark !== 0 && Object.hasOwn(renamed, output) && renamed[output] !== name,
+  );
+  if (taken === undefined || recover.includes("all")) return;
+  throw new FanfoldError(
+    "OUTPUT_UNWRITABLE",
+    `${name} was renamed to ${renamed[taken.output]}, and does not know what that job has loaded into ${taken.place} since. Run it under the new name. If that has loaded nothing, run this one once with ${recoverWith("all")}.`,
+  );
+}
+
 async function lostMarkError(
   lists: LoadedFiles,
   { place, isUnknown }: NamedMark,
@@ -69,7 +87,7 @@ async function lostMarkError(
   if (parent !== 0) lines.push(`  ${recoverWith(`list=${parent}`)}  (the run before that)`);
   const cause = isUnknown
     ? "it was rolled back, or left out of a run"
-    : "it was replaced by its copy, or rolled back to before the first load";
+    : "it was copied, damaged, or rolled back to before the first load";
   const message = `${place} has rows, but no record of what ${own[0]!.job} has loaded into it, because ${cause}. Nothing was loaded. Name the last run whose rows it has; some of these may have failed:\n${lines.join("\n")}\nIf it has no rows of this job, add ${recoverWith("all")}.`;
   return new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: place } });
 }

@@ -29,7 +29,12 @@ export function keyStateOf(
     // Another job may make other rows of the same input, so this is not proof of a repeat.
     const twin = others.find(([, each]) => each === run.digest && each !== 1)?.[0];
     if (mark !== 0 || (twin === undefined && !isUnknown) || recover.includes("all")) continue;
-    const ways = `If it has this run's rows, add ${recoverWith("repeat")}. Otherwise`;
+    // A schedule, whose digests are odd, takes no answer.
+    const way =
+      twin && run.digest % 2 === 1
+        ? `submit the schedule with --name ${twin}`
+        : `add ${recoverWith("repeat")}`;
+    const ways = `If it has this run's rows, ${way}. Otherwise`;
     const message =
       twin === undefined
         ? `${place} was rolled back, and it is unknown whether that has undone the key ${JSON.stringify(key)}. ${ways} add ${recoverWith("all")}.`

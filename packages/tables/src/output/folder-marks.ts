@@ -6,6 +6,7 @@ import {
   type ManifestHead,
   type ManifestPart,
   manifestName,
+  pendingName,
 } from "@fanfold/stores";
 import type { NamedMark } from "../input/unmarked-outputs.js";
 import type { PublishRequest } from "./publish-request.js";
@@ -91,8 +92,7 @@ export async function statesOfFolders(files: InputFiles, run: Run): Promise<read
   for (const folder of foldersOf(run)) {
     const [output, mark] = [folder || "part", markIn(marks, run, folder)];
     const others = [...names].map((name) => [name, markIn(marks, run, folder, name)] as const);
-    const isUnmarked =
-      mark === 0 && run.loading !== undefined && head !== undefined && (await hasRows(files, output));
+    const isUnmarked = mark === 0 && run.loading !== undefined && (await hasRows(files, head, output));
     states.push({
       output,
       place: placeOf(run, folder),
@@ -122,7 +122,18 @@ function markIn(
   return (isLast ? Object.hasOwn(loads, name) && loads[name] : loads[`${name}/${folder}`]) || 0;
 }
 
-async function hasRows(files: InputFiles, output: string): Promise<boolean> {
+async function hasRows(files: InputFiles, head: ManifestHead | undefined, output: string): Promise<boolean> {
+  if (head === undefined) {
+    const isOwn = (name: string): boolean => /(?:^|\/)part-[^/]*$/.test(name) && tableOf(name) === output;
+    // The files of a first commit are in place only between its `_PENDING` and its manifest.
+    for await (const page of files.list(
+      output === "part" ? "" : `${output}/`,
+      (folder) => !/^[._]/.test(folder),
+    ))
+      if (page.some(({ name }) => isOwn(name)))
+        return ((await files.head(pendingName)) ?? (await files.head(manifestName))) === undefined;
+    return false;
+  }
   for await (const { name, records } of filesOf(files.parts(manifestName)))
     if (records > 0 && tableOf(name) === output) return true;
   return false;

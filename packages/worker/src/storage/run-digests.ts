@@ -45,7 +45,11 @@ export class RunDigests {
     const inputs = [
       ...new Set(this.#paths.flatMap((paths) => (paths.length > 0 ? paths : `job ${name}`))),
     ].sort();
-    const bits = Number.parseInt(hash("sha256", textOf([key, inputs, this.#run.params])).slice(0, 13), 16);
+    // The key of a schedule stands for its due time, which may have moved.
+    const params = this.#run.isScheduled
+      ? { ...Object(this.#run.params), dueTime: undefined }
+      : this.#run.params;
+    const bits = Number.parseInt(hash("sha256", textOf([key, inputs, params])).slice(0, 13), 16);
     return Math.max(2, bits - (bits % 2)) + Number(this.#run.isScheduled === true);
   }
 
