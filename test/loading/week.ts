@@ -203,7 +203,7 @@ export class Week {
     for (const kind of kinds)
       if (behind?.includes(this.#outputs.nameOf(kind))) this.#givenUp.set(kind, [...this.#overwritten]);
     // The operator has made each copy after a complete run, which is the first that is offered.
-    const answer = /recover: "((?:list|name)=[\w-]+|repeat|missing)"/.exec(refusal)?.[1];
+    const answer = /recover: "((?:list|name)=[\w-]+|repeat|missing|ignore)"/.exec(refusal)?.[1];
     if (changed !== undefined) reload.push(changed);
     else recover.push(answer ?? expect.fail(refusal));
   }
