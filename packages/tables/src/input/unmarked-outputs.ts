@@ -87,7 +87,7 @@ async function lostMarkError(
   if (parent !== 0) lines.push(`  ${recoverWith(`list=${parent}`)}  (the run before that)`);
   const cause = isUnknown
     ? "it was rolled back, or left out of a run"
-    : "it was copied, damaged, or rolled back to before the first load";
+    : "it was replaced by a copy, damaged, or rolled back to before the first load";
   const message = `${place} has rows, but no record of what ${own[0]!.job} has loaded into it, because ${cause}. Nothing was loaded. Name the last run whose rows it has; some of these may have failed:\n${lines.join("\n")}\nIf it has no rows of this job, add ${recoverWith("all")}.`;
   return new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: place } });
 }
