@@ -177,7 +177,7 @@ describe("newFiles()", () => {
       project.put(`${n}.jsonl`, [n]);
       const code = `name: "${name}", input: newFiles(jsonLines()), map: (n, emit) => emit(n, "${name}")`;
       project.save(`export default defineJob({ ${code} });`);
-      if (n === 1) await expectFailure(project.run(), "OUTPUT_UNWRITABLE", /A job named one.*--recover all/);
+      if (n === 1) await expectFailure(project.run(), "OUTPUT_CONFLICT", /A job named one.*--recover all/);
       expect((await project.run(n === 1 ? { recover: "all" } : {})).newFiles?.loaded).toBe(
         Math.min(n + 1, 2),
       );

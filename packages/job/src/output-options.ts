@@ -23,7 +23,7 @@ export interface OutputOptions {
     readonly reload: readonly string[];
     /** The checks that demand some of the new rows. */
     readonly checks?: readonly string[];
-    /** The subfolders of plain files, each of which has its own mark; the output folder itself is `""`. Without it, they share one. */
+    /** The subfolders of plain files, each of which has its own mark; the output folder itself is `""`. Without any, the job has one mark there. */
     readonly folders?: readonly string[];
   };
   /** Set if each output takes the rows of this name and key only once. */

@@ -38,7 +38,7 @@ export interface Manifest {
   readonly earlierJobs?: readonly string[];
   /** Set if the output has replaced one in an object store: the last job that wrote that one. */
   readonly follows?: string;
-  /** The marks of loads. That under a job's name holds for its outputs in `loaded`, and each of its other outputs has one under `JOB/OUTPUT`. */
+  /** The marks of loads. That under a job's name holds for its outputs in `loaded`, or for all if that names none. Each other output has one under `JOB/OUTPUT`. */
   readonly loads?: Readonly<Record<string, number>>;
   /** For each of those jobs: the plain outputs of its last load. */
   readonly loaded?: Readonly<Record<string, readonly string[]>>;

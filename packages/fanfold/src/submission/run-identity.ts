@@ -37,7 +37,7 @@ export function identityOf(
   const limit = {
     ...limitOf(given),
     ...recoveryOf(given),
-    ...(loading && folders.length > 0 && { loading: { ...loading, folders } }),
+    ...(loading && { loading: { ...loading, folders } }),
   };
   if (given.once === undefined && given.partition === undefined) return limit;
   const flag = given.once === undefined ? withFlags`--partition` : withFlags`--once`;

@@ -18,7 +18,7 @@ export interface LoadOutputs {
 /** The number of runs that a refusal offers. */
 const offeredMax = 3;
 
-/** Returns the marks that the user's answers give to outputs without one. @throws `OUTPUT_UNWRITABLE` if an answer is needed */
+/** Returns the marks that the user's answers give to outputs without one. @throws `OUTPUT_CONFLICT` if an answer is needed */
 export async function adoptedMarks(
   lists: LoadedFiles,
   { name, marks, recover }: LoadOutputs,
@@ -48,7 +48,7 @@ export async function adoptedMarks(
   return adopted.filter(({ mark }) => mark !== 0);
 }
 
-/** Records a new name at the marks of the old one, which stay in the outputs, and refuses a run under the old name. @throws `OUTPUT_UNWRITABLE` */
+/** Records a new name at the marks of the old one, which stay in the outputs, and refuses a run under the old name. @throws `OUTPUT_CONFLICT` */
 export async function checkSuccessor(
   lists: LoadedFiles,
   { name, marks, recover }: LoadOutputs,
@@ -61,7 +61,7 @@ export async function checkSuccessor(
   );
   if (taken === undefined || recover.includes("all")) return;
   throw new FanfoldError(
-    "OUTPUT_UNWRITABLE",
+    "OUTPUT_CONFLICT",
     `${name} was renamed to ${renamed[taken.output]}, and does not know what that job has loaded into ${taken.place} since. Run it under the new name. If that has loaded nothing, run this one once with ${recoverWith("all")}.`,
   );
 }
@@ -89,14 +89,14 @@ async function lostMarkError(
     ? "it was rolled back, or left out of a run"
     : "it was replaced by a copy, damaged, or rolled back to before the first load";
   const message = `${place} has rows, but no record of what ${own[0]!.job} has loaded into it, because ${cause}. Nothing was loaded. Name the last run whose rows it has; some of these may have failed:\n${lines.join("\n")}\nIf it has no rows of this job, add ${recoverWith("all")}.`;
-  return new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: place } });
+  return new FanfoldError("OUTPUT_CONFLICT", message, { details: { path: place } });
 }
 
 /**
  * Refuses the first load into an output if a job with another name has loaded the same input there.
  *
  * @param sharedWith returns an input of this run that the list with this id has too
- * @throws `OUTPUT_UNWRITABLE`
+ * @throws `OUTPUT_CONFLICT`
  */
 export async function checkNotRenamed(
   { name, marks, recover }: LoadOutputs,
@@ -110,6 +110,6 @@ export async function checkNotRenamed(
       );
       if (shared === undefined) continue;
       const message = `A job named ${other} has loaded ${shared} into ${place}, so ${name} adds nothing. If this is that job under a new name, run it once with ${recoverWith(`name=${other}`)}. If it makes other rows, run it once with ${recoverWith("all")}.`;
-      throw new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: place } });
+      throw new FanfoldError("OUTPUT_CONFLICT", message, { details: { path: place } });
     }
 }

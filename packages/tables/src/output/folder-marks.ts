@@ -19,7 +19,8 @@ type Marks = Pick<Manifest, "loads" | "loaded" | "once">;
 type Folder = string;
 
 export function foldersOf({ once, loading }: Run): readonly Folder[] {
-  return (once ?? loading)?.folders ?? [""];
+  const folders = (once ?? loading)?.folders;
+  return folders?.length ? folders : [""];
 }
 
 /** Returns the marks in a manifest; undefined if that was replaced since its head was read. */
@@ -57,12 +58,11 @@ export function withLoad(
 ): Marks {
   const [load, name] = [run.basis?.load, run.loading?.name];
   if (load === undefined || name === undefined) return { ...(loads && { loads }), ...(loaded && { loaded }) };
-  const own = run.loading!.folders === undefined ? outputs : due.filter(Boolean);
+  const own = run.loading!.folders === undefined ? outputs : due;
   const all = new Map(Object.entries(loads ?? {}));
-  const before = loaded && Object.hasOwn(loaded, name) ? loaded[name]! : own;
-  for (const folder of before.length > 0 ? before : [""])
-    if (all.has(name)) all.set(`${name}/${folder}`, all.get(name)!);
-  for (const folder of own.length > 0 ? own : [""]) all.delete(`${name}/${folder}`);
+  for (const folder of loaded && Object.hasOwn(loaded, name) ? loaded[name]! : [])
+    all.set(`${name}/${folder}`, all.get(name)!);
+  for (const folder of own) all.delete(`${name}/${folder}`);
   return { loads: Object.fromEntries(all.set(name, load.to)), loaded: { ...loaded, [name]: own } };
 }
 
@@ -117,8 +117,8 @@ function markIn(
     );
     return entry === undefined ? 0 : Number(entry.split("\t")[1] ?? 1);
   }
-  const last = loading!.folders !== undefined && Object.hasOwn(loaded, name) ? loaded[name]! : [folder];
-  const isLast = last.includes(folder) || (folder === "" && last.length === 0);
+  const last = loading!.folders?.length && Object.hasOwn(loaded, name) ? loaded[name]! : [];
+  const isLast = last.length === 0 || last.includes(folder);
   return (isLast ? Object.hasOwn(loads, name) && loads[name] : loads[`${name}/${folder}`]) || 0;
 }
 

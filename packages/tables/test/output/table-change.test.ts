@@ -249,6 +249,10 @@ describe("the manifest after an update", () => {
       "nightly/c": 1,
       weekly: 7,
     });
+    // Beside a table, earlier releases named no outputs.
+    const shared = { head: { loads: { nightly: 1 }, loaded: { nightly: [] } }, basis: basisOf(1, 2) };
+    const { manifest } = await changeOf([], [], { ...shared, loading: { ...loading, folders: ["a", "b"] } });
+    expect([manifest.loads, manifest.loaded]).toEqual([{ nightly: 2 }, { nightly: ["a", "b"] }]);
     await expect(marksAfter(["a", "b"], 1)).rejects.toMatchObject({ code: "OUTPUT_CONFLICT" });
   });
 });
