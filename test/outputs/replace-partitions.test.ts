@@ -26,10 +26,11 @@ it.skipIf(!hasPython(["duckdb"], "nightly tables"))(
     const dir = tempFolder();
     writeFileSync(join(dir, "killer.cjs"), killer);
     const out = join(dir, "data", "lake");
+    /** The amount 0 leaves the day's file as it is. */
     const night = (day: number, amount: number, mode: string, kill?: string) => {
       const input = join(dir, `day=2026-12-${day}`);
       mkdirSync(input, { recursive: true });
-      writeFileSync(join(input, "orders.csv"), `shop,amount\nUlm,${amount}\n`);
+      if (amount > 0) writeFileSync(join(input, "orders.csv"), `shop,amount\nUlm,${amount}\n`);
       const env = {
         TMPDIR: dir,
         ...(kill && { KILL: kill, NODE_OPTIONS: `--require ${join(dir, "killer.cjs")}` }),
@@ -38,7 +39,7 @@ it.skipIf(!hasPython(["duckdb"], "nightly tables"))(
     };
     expect(await night(20, 1, "replace-partitions")).toMatchObject({ exitCode: 0, stderr: "" });
     expect(await night(21, 2, "append", "after")).toMatchObject({ exitCode: null });
-    expect((await night(21, 2, "append")).stderr).toContain("not appended twice");
+    expect((await night(21, 0, "append")).stderr).toContain("those of this job replace them");
     expect(await night(20, 3, "replace-partitions", "before")).toMatchObject({ exitCode: null });
     expect(await night(20, 4, "replace-partitions")).toMatchObject({ exitCode: 0 });
     expect(await revenueIn(out)).toEqual(["20 4", "21 2"]);

@@ -58,7 +58,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: "tables/dist/output/updates/output-lock.js",
-        find: 'fate !== "undo"',
+        find: 'fate === "finish"',
         replace: "false",
       },
     ],
