@@ -213,7 +213,8 @@ export class FileLoad {
       unclear: [],
       recovered: new Map(),
     };
-    const byPath = new Map(files.map((file) => [file.path, file]));
+    const ownPaths = [...records].filter(([file, { line }]) => file.linkKey && line[1] === file.path);
+    const knownLinks = new Set(ownPaths.map(([{ linkKey }]) => linkKey));
     const [ignored, moved]: [string[], string[]] = [[], []];
     for await (const file of paced(files)) {
       const [record, isReloaded] = [records.get(file), this.#isReloaded(file.path)];
@@ -222,8 +223,7 @@ export class FileLoad {
         continue;
       }
       const [{ line, state }, [load, path]] = [record, firstOf(record.line)];
-      const other = line[1] === file.path ? undefined : byPath.get(line[1]);
-      const isSecondLink = other?.identity !== undefined && other.identity === file.identity;
+      const isSecondLink = line[1] !== file.path && knownLinks.has(file.linkKey);
       if (load > step.load) {
         if (state === "changed" && !isReloaded) {
           if (recover.includes("missing")) continue;
