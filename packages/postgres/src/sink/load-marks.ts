@@ -24,7 +24,7 @@ const keyInfix = " once ";
 /** The part of `job` after the job's name. */
 const suffixOfJob = "regexp_replace(job, '^[^ ]*', '')";
 
-/** Returns the step of a transaction, with the name of its mark. A custom sink may pass on a transaction that has only its key. */
+/** Returns the marks that a commit checks and stores, and the name of their row. `load` is absent if a custom sink forwards only `once`. */
 export function loadOf({
   load,
   once,
