@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { dirname, join } from "node:path";
-import { from, getSchedule } from "fanfold";
+import { changeSchedule, from, getSchedule } from "fanfold";
 import { beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { expectAccessible } from "../browser/accessibility.js";
 import { chromiumPath, launch } from "../browser/chromium.js";
@@ -155,6 +155,59 @@ it("refuses to append the same input in each run, and takes both ways out", asyn
     define(job);
     expect(await submitted()).toMatchObject({ exitCode: 0, stderr: "" });
   }
+});
+
+it("refuses to run more often than its path changes, unless the steps tell the runs apart", async () => {
+  write(`logs/${new Date().toISOString().slice(0, 10)}/a.csv`, "id,day\n1,a\n");
+  ({ url } = await startCoordinator(at("c")));
+  const submitted = (steps: string, ...flags: string[]) => {
+    const job = `export default ({ dueTime }) => {
+      const [day, hour] = [dueTime.slice(0, 10), new Date(dueTime).getUTCHours()];
+      return from("logs/" + day, csv({ fields: { id: "int32", day: "string" } }))${steps};
+    };`;
+    write("job.mjs", `import { csv, delta, from } from "fanfold";\n${job}`);
+    return run("submit", "job.mjs", "--out", "out", "--mode", "append", ...flags);
+  };
+  const twice = ["--cron", "0 5,12 * * *"];
+  for (const [steps, flags] of [
+    ["", twice],
+    [".withFields({ of: () => day })", twice],
+    ["", ["--cron", "@hourly", "--period", "hour"]],
+  ] as const)
+    expect((await submitted(steps, ...flags)).stderr).toContain("would append their rows twice");
+  for (const steps of [
+    ".filter((row) => row.id === hour)",
+    ".withFields({ seen: () => dueTime })",
+    ".map((row, context) => ({ ...row, seen: context.params.dueTime }))",
+    '.write(delta({ fields: { id: "int32", day: "string" }, upsert: ["id"] }))',
+  ])
+    expect(await submitted(steps, ...twice), steps).toMatchObject({ exitCode: 0 });
+});
+
+it("appends a day once when its times change, or its name, or both after a deletion", async () => {
+  const year = new Date().getUTCFullYear();
+  for (const each of [year - 1, year, year + 1]) write(`logs/${each}-01-01/a.csv`, `id,day\n1,${each}\n`);
+  const job = 'export default ({ dueTime }) => from("logs/" + dueTime.slice(0, 10), csv({ fields }))';
+  await submit(`${job}.write(delta({ fields }));`, ["--cron", "0 0 1 1 *", "--mode", "append"]);
+  const again = (name: string, cron: string) =>
+    run("submit", "job.mjs", "--out", "out", "--name", name, "--cron", cron, "--mode", "append");
+  const runNow = async (name: string) => {
+    const { lastRun } = await changeSchedule(name, "run", { coordinators: [url], token });
+    return JSON.parse((await run("wait", lastRun!.jobId, "--json")).stdout)[0].error?.message;
+  };
+  expect(await runNow("daily")).toBeUndefined();
+  await run("schedules", "set", "daily", "--cron", "0,1 0 1 1 *");
+  expect(await runNow("daily")).toContain("would append their rows twice");
+
+  await run("schedules", "delete", "daily");
+  await again("daily", "0 0 1 1 *");
+  await run("schedules", "set", "daily", "--cron", "0,2 0 1 1 *");
+  expect(await runNow("daily")).toContain("would append their rows twice");
+
+  // The cluster knows nothing of this name, but the table knows the key.
+  await again("renamed", "3 0 1 1 *");
+  expect(await runNow("renamed")).toContain("submit the schedule with --name daily");
+  expect(await ids()).toEqual([1]);
 });
 
 it("a custom sink that takes no key runs on, and gets a day again only after a confirmation", async () => {

@@ -4,7 +4,7 @@ export { cacheDirName, cacheDirOf, journalsAt } from "./journals/journal-places.
 export { unusedResults } from "./journals/unused-results.js";
 export { forecast, type PlannedRun } from "./tasks/forecast.js";
 export { IncrementalJob, type TaskPlace, type TaskWatch } from "./tasks/incremental-job.js";
-export { ObservedJob } from "./tasks/observed-job.js";
+export { hashOfSteps, ObservedJob } from "./tasks/observed-job.js";
 export { useBroughtFiles } from "./tracking/brought-files.js";
 export { noteGlobals } from "./tracking/built-ins.js";
 export { useTempFolder } from "./tracking/temp-folder.js";

@@ -4,13 +4,16 @@ import { type DueTimes, dueTimeParam, paramsOfRun } from "@fanfold/coordinator";
 import { bundleParts, chainBindingOf, chainInputsOf, compile } from "@fanfold/dataflow";
 import { type AnyJob, type AnyPipeline, FanfoldError, isLoadedOnce, isSwitchedOff } from "@fanfold/job";
 import { type JobSpec, outputEffectsOf } from "@fanfold/scheduler";
-import { inputsOfRun, resolveParams } from "@fanfold/worker";
+import { assertOtherRows, inputsOfRun, resolveParams } from "@fanfold/worker";
 import type { Bundle } from "./bundle-job.js";
-import { checkOwnInput, withKey } from "./scheduled-appends.js";
+import { addsRows, checkOwnInput, withKey } from "./scheduled-appends.js";
 import { loadBundle, type Prepared, prepareRun, type SubmitOptions } from "./submission.js";
 
 /** Moves a date to another year, month, day, weekday, hour and minute. */
 const otherTimeMs: number = ((407 * 24 + 13) * 60 + 17) * 60_000;
+
+/** If a path serves two due times in a row, two of any three share one. Each run checks its own, because the times may change. */
+const comparedRuns = 3;
 
 /** @throws `PLAN_DIFFERS` if the steps depend on the due time; `USAGE` if every run would append the same rows */
 export async function prepareRuns(
@@ -50,7 +53,20 @@ export async function prepareRuns(
     const message = `The steps of ${definition.name} depend on params.${times.periods ? "period" : dueTimeParam}, but all runs of a schedule share one plan. Use it only in the paths of from(), in the option only of inFolders(), and inside the functions of steps.`;
     throw new FanfoldError("PLAN_DIFFERS", message);
   }
-  return finished(withBinding(prepared, first, later ?? first));
+  const result = finished(withBinding(prepared, first, later ?? first));
+  if (later !== undefined && addsRows(result.spec, compile(definition, first))) {
+    const runs = await Promise.all(
+      times.between(firstMs, Number.POSITIVE_INFINITY, comparedRuns).map(async (ms) => {
+        const { [dueTimeParam]: time, ...own } = at(ms);
+        const params = await resolveParams(definition, hasTime ? at(ms) : own);
+        return { name: String(times.periods ? own["period"] : time), params };
+      }),
+    );
+    const job = { sources: prepared.spec.sources!, code: prepared.bundle.code };
+    for (const [index, run] of runs.slice(1).entries())
+      assertOtherRows(prepared.pipeline, job, [runs[index]!, run]);
+  }
+  return result;
 }
 
 function mentionsPeriod({ code }: Bundle): boolean {

@@ -2,6 +2,7 @@
 import type { Compiled } from "@fanfold/dataflow";
 import { extensionOf, FanfoldError, outputOptionsOf } from "@fanfold/job";
 import { appends, type JobSpec } from "@fanfold/scheduler";
+import { isLive } from "@fanfold/worker";
 import { outputEffectsIn } from "./output-effects.js";
 import { identityOf } from "./run-identity.js";
 
@@ -26,13 +27,18 @@ function takesKey(sink: object): boolean {
   return !extension.commitsInBatches && extension.flow === undefined;
 }
 
+/** Whether each run adds rows. A key does not change that, because each run has its own. */
+export function addsRows(spec: JobSpec, code: Compiled): boolean {
+  const { once: _, ...options } = outputOptionsOf(spec.options);
+  return outputEffectsIn(code, options).outputEffects!.includes("adds");
+}
+
 /** Call it for a job that ignores its due time. @throws `USAGE` if every run would append the same files */
 export function checkOwnInput(spec: JobSpec, code: Compiled): void {
-  const isLive = ({ reader, inputs }: Pick<JobSpec, "reader" | "inputs">): boolean =>
-    reader.kind === "source" || "followsDueTime" in reader || inputs.some((each) => /^https?:/i.test(each));
-  if ((spec.sources ?? [spec]).some(isLive) || spec.plan.stages.some(({ makesCalls }) => makesCalls)) return;
-  const { once: _, ...options } = outputOptionsOf(spec.options);
-  if (!outputEffectsIn(code, options).outputEffects!.includes("adds")) return;
+  const isOwn = (source: Pick<JobSpec, "reader" | "inputs">): boolean =>
+    isLive(source) || "followsDueTime" in source.reader;
+  if ((spec.sources ?? [spec]).some(isOwn) || spec.plan.stages.some(({ makesCalls }) => makesCalls)) return;
+  if (!addsRows(spec, code)) return;
   // A custom sink may well replace or merge its rows.
   if (Object.values(code.sinks).some((sink) => !extensionOf(sink))) return;
   const param = spec.options.period === undefined ? "dueTime" : "period";

@@ -435,7 +435,11 @@ export const coordinatorToWorker: s.SchemaOf<CoordinatorToWorker> = s.variant<Co
     }),
     run: listingPart<"run">({ name: s.name, params: jobCode.params, isScheduled: s.flag }),
     code: listingPart<"code">({ ...jobCode, skipsSinks: s.optional(s.flag) }),
-    binding: listingPart<"binding">({ ...jobCode, withConditions: s.flag }),
+    binding: listingPart<"binding">({
+      ...jobCode,
+      withConditions: s.flag,
+      appended: s.optional(s.list(s.whole)),
+    }),
   }),
   s.record<FromCoordinator<"publishOutput">>({
     type: s.literal("publishOutput"),

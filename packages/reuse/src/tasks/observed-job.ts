@@ -191,6 +191,13 @@ export class ObservedJob {
   }
 }
 
+/** Hashes what a job does with its rows. Equal hashes prove equal behaviour; `undefined` proves nothing. */
+export function hashOfSteps(compiled: Compiled, bundle: string): string | undefined {
+  noteGlobals();
+  const parts = [new StageCodes(compiled).all, compiled.sinks];
+  return new ValueGraph(engineNamesIn(bundle)).hash(parts, "usersChildren");
+}
+
 function runtimeName(): string {
   const { bun, deno, node } = process.versions;
   return bun ? `Bun ${bun}` : deno ? `Deno ${deno}` : `Node ${node}`;

@@ -8,6 +8,7 @@ import type { JobRecord } from "../table/job-record.js";
 import { digestsRelease, type JobSource, taskCacheOf } from "../table/job-spec.js";
 import type { JobTable } from "../table/job-table.js";
 import { type PartitionCount, partitionCountOf } from "../table/partition-count.js";
+import { appendedAround } from "./appended-times.js";
 import { Publications } from "./publications.js";
 import { splitBatches } from "./split-batches.js";
 import { type Listing, placesOf, type StorageChecks, storageMismatch } from "./storage-checks.js";
@@ -40,6 +41,7 @@ export class BackgroundWork {
   #listings = 0;
   readonly #pool: WorkerPool;
   readonly #outbox: Outbox;
+  readonly #table: JobTable;
   readonly #publications: Publications;
   /** Jobs that wait for the listing of their input. */
   readonly #waiting: Set<JobRun> = new Set();
@@ -49,6 +51,7 @@ export class BackgroundWork {
     this.#checks = checks;
     this.#pool = pool;
     this.#outbox = outbox;
+    this.#table = table;
     this.#publications = new Publications(pool, outbox, checks, table);
   }
 
@@ -255,6 +258,7 @@ export class BackgroundWork {
     const skipsSinks = (!checksSinks && job.spec.sinks === undefined) || options.sampleBytes !== undefined;
     const [dir, { combinedInputs = [] }] = [taskCacheOf(options), options];
     const isIdentified = (options.once ?? options.mode) !== undefined && worker.release >= digestsRelease;
+    const appended = worker.release >= digestsRelease ? appendedAround(job.spec, this.#table) : [];
     this.#outbox.add({
       type: "listInputs",
       workerId: worker.workerId,
@@ -266,7 +270,9 @@ export class BackgroundWork {
         : { cache: { dir, jobName, combinedInputs, slots: this.#pool.plannedSlots } }),
       mark,
       ...(isIdentified && { run: { name: jobName, params, isScheduled: job.spec.schedule !== undefined } }),
-      ...(bindsInputs && { binding: { bundle, jobName, params, withConditions } }),
+      ...(bindsInputs && {
+        binding: { bundle, jobName, params, withConditions, ...(appended.length > 0 && { appended }) },
+      }),
       ...(needsCode ? { code: { bundle, jobName, params, ...(skipsSinks && { skipsSinks }) } } : {}),
     });
   }

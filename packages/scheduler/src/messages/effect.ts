@@ -212,6 +212,8 @@ export interface ListInputs extends OutputOptions {
     readonly jobName: string;
     readonly params: unknown;
     readonly withConditions: boolean;
+    /** Due times whose rows the output has. The run fails if it would add the same rows. */
+    readonly appended?: readonly number[];
   };
   /**
    * The name of a marker file to put into each staging folder. Other workers look for it to check that they

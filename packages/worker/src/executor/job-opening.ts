@@ -71,7 +71,10 @@ export interface OpeningOrder extends OpeningPart {
   readonly partition?: OutputOptions["partition"];
   readonly limits?: Pick<SourceFileContext, "threads" | "memoryBytes">;
   /** Set to only bind these inputs of a schedule to a run. */
-  readonly binding?: { readonly sources: readonly JobSource[]; readonly withConditions: boolean };
+  readonly binding?: { readonly sources: readonly JobSource[] } & Pick<
+    NonNullable<ListOrder["binding"]>,
+    "withConditions" | "appended"
+  >;
 }
 
 export interface OpeningOptions extends UserProcessOptions {
@@ -158,7 +161,7 @@ export class JobOpenings {
   /** Returns the inputs of an order that has a `binding`. @throws what the job's code throws; `PLAN_DIFFERS` */
   async bind(order: ListOrder, loadable: Promise<LoadableCode>): Promise<RunInputs> {
     const code = order.binding!;
-    const binding = { sources: order.sources, withConditions: code.withConditions };
+    const binding = { sources: order.sources, withConditions: code.withConditions, appended: code.appended! };
     return (await this.#inProcess(order, loadable, { code, fields: { binding } })).bound!;
   }
 
@@ -220,9 +223,21 @@ export async function performOpening(
 ): Promise<OpeningAnswer> {
   const { bundlePath, jobName } = order;
   const definition = await loadDefinition(bundlePath, jobName);
-  const params = await resolveParams(definition, decodeValue(Buffer.from(order.params, "base64")));
-  if (order.binding !== undefined && isPipeline(definition))
-    return { bound: inputsOfRun(definition, { ...order.binding, params, code: readFileSync(bundlePath) }) };
+  const given = decodeValue(Buffer.from(order.params, "base64"));
+  const params = await resolveParams(definition, given);
+  if (order.binding !== undefined && isPipeline(definition)) {
+    const run = { ...order.binding, params, code: readFileSync(bundlePath) };
+    const { dueTime } = Object(given) as { readonly dueTime?: string };
+    for (const ms of dueTime === undefined ? [] : (run.appended ?? [])) {
+      const name = new Date(ms).toISOString();
+      const other = { name, params: await resolveParams(definition, { ...Object(given), dueTime: name }) };
+      (await import("./repeated-rows.js")).assertOtherRows(definition, run, [
+        other,
+        { name: dueTime!, params },
+      ]);
+    }
+    return { bound: inputsOfRun(definition, run) };
+  }
   const { splits, ...opened } = await openJob(compileAccepted(definition, params), {
     ...order,
     params,
