@@ -79,6 +79,9 @@ describe.each(["files", "delta"] as const)("in an output of %s", (kind) => {
     await shop.keyed("1.jsonl");
     await expect(shop.keyed("1.jsonl", { name: "daily" })).rejects.toThrow("from a job named sales");
     expect(await shop.keyed("1.jsonl", { name: "daily", recover: "repeat" })).toBe("repeat");
+    shop.put("moved/1.jsonl", 1);
+    await expect(shop.keyed("moved", { name: "daily" })).rejects.toThrow("from a job named sales");
+    expect(await shop.keyed("moved", { name: "daily", recover: "repeat" })).toBe("repeat");
     expect([await shop.keyed("2.jsonl", { name: "other" }), await shop.ids()]).toEqual([1, "1,2"]);
   });
 

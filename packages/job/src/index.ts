@@ -293,6 +293,7 @@ export {
   warnJob,
 } from "./job-warnings.js";
 export { type JsonDialect, writeJson } from "./json-writer.js";
+export { isTwinDigest, keyDigestOf } from "./key-digest.js";
 export {
   type AnyBuiltInMapper,
   type BuiltIn,

@@ -8,6 +8,7 @@
 import { type Basis, isMergeOutput, type Load } from "./basis.js";
 import { FanfoldError } from "./errors/fanfold-error.js";
 import { recoverWith } from "./errors/with-flags.js";
+import { partsOfDigest } from "./key-digest.js";
 
 export interface MarkStep extends Pick<Load, "from" | "to" | "ahead"> {
   readonly key?: string;
@@ -42,7 +43,10 @@ export function markOutcome(step: MarkStep, stored: number): "commit" | "skip" |
   const mark = stored || adopted;
   if (mark === to || ahead.includes(mark)) return "skip";
   if (mark === from) return "commit";
-  return key !== undefined && (mark % 2 === 1 || to % 2 === 1) ? "skip" : "conflict";
+  if (key === undefined) return "conflict";
+  return mark % 2 === 1 || to % 2 === 1 || partsOfDigest(mark).named === partsOfDigest(to).named
+    ? "skip"
+    : "conflict";
 }
 
 /** Returns the mark that an output stores with its rows, if any. */

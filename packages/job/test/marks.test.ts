@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { isTwinDigest, keyDigestOf } from "../src/key-digest.js";
 import { markAfter, markOutcome, markStepOf } from "../src/marks.js";
 
 const basis = { tables: [], sinks: [] };
@@ -26,10 +27,20 @@ test("an adopted mark counts for its own output, and only while that has none", 
 });
 
 test("a key conflicts with another digest, unless one of them is a period's or unknown", () => {
-  const outcomesOf = (digest: number) =>
-    [0, 1, 4, 6, 7].map((mark) => markOutcome(keyed({ digest }), mark)).join();
-  expect(outcomesOf(4)).toBe("commit,skip,skip,conflict,skip");
-  expect(outcomesOf(5)).toBe("commit,skip,skip,skip,skip");
+  const digest = (named: number, content: number, isPeriod = false) =>
+    keyDigestOf({ named, content, isPeriod });
+  const marks = [0, 1, digest(4, 9), digest(4, 8), digest(6, 9), digest(6, 9, true)];
+  const outcomesOf = (digest: number) => marks.map((mark) => markOutcome(keyed({ digest }), mark)).join();
+  expect(outcomesOf(digest(4, 9))).toBe("commit,skip,skip,skip,conflict,skip");
+  expect(outcomesOf(digest(4, 9, true))).toBe("commit,skip,skip,skip,skip,skip");
+  const twinsOf = (own: number) =>
+    [...marks, digest(6, 0)].map((mark) => Number(isTwinDigest(own, mark))).join("");
+  expect([digest(4, 0), digest(5, 9), digest(5, 0), 1].map(twinsOf)).toEqual([
+    "0011000",
+    "0010110",
+    "0000000",
+    "0000000",
+  ]);
 });
 
 test("a run without rows respects its key, but does not store it", () => {

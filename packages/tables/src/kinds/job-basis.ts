@@ -14,7 +14,7 @@ import type { NamedMark } from "../input/unmarked-outputs.js";
 import type { Destination, OutputState } from "../output/committer.js";
 import { publicationError } from "../output/destination.js";
 import { finishCommittedJob } from "../output/updates/stopped-job.js";
-import { keyStateOf, type RunKey } from "./key-state.js";
+import { type KeyState, keyStateOf, type RunKey } from "./key-state.js";
 import { committerOf } from "./known-tables.js";
 import type { TableInput } from "./table.js";
 
@@ -36,8 +36,12 @@ export interface JobBasis {
   readonly sources: readonly TableInput[];
   /** Takes the splits of the input with this index. */
   see(source: number, splits: readonly Split[]): void;
-  /** Call it after all inputs are listed. Returns undefined if the job does not depend on the state of its outputs. */
-  end(): Promise<Basis | undefined>;
+  /**
+   * Call it after all inputs are listed. Returns undefined if the job does not depend on the state of its outputs.
+   *
+   * @param listed the run's key, whose digest now also has the content of the files
+   */
+  end(listed?: RunKey): Promise<Basis | undefined>;
   /** The files that the inputs of `newFiles()` read. */
   newFiles(): readonly string[];
 }
@@ -85,16 +89,20 @@ export async function openBasis(request: BasisRequest): Promise<JobBasis> {
     load !== undefined || committer?.open !== undefined || state.tables.length + descriptions.length > 0;
   // Inputs must be at least as new as the basis, and as the files that the code of a source has written.
   if (hasBasis || sources.some(({ reader }) => reader.kind === "source")) forgetEarlyListings();
-  const { isRepeat, ...key } = request.key
-    ? keyStateOf(request.key, marksOf(request, state), request.recover)
-    : { isRepeat: false };
-  if (isRepeat && request.once) await finishCommittedJob(out!).catch(asOutputError);
+  const decide = async (key: RunKey | undefined): Promise<KeyState> => {
+    const decided = key ? keyStateOf(key, marksOf(request, state), request.recover) : { isRepeat: false };
+    if (decided.isRepeat && request.once) await finishCommittedJob(out!).catch(asOutputError);
+    return decided;
+  };
+  const { isRepeat } = await decide(request.key);
   return {
     isRepeat,
     sources,
     see: (index, splits) => sources[index]!.selection && load!.files.see(splits),
     newFiles: () => load?.files.paths ?? [],
-    async end() {
+    async end(listed = request.key) {
+      const { isRepeat, ...key } = await decide(listed);
+      if (isRepeat && !isDry) return { tables: [], sinks: [], isRepeat };
       if (!hasBasis) return request.key && { tables: [], sinks: [], ...key };
       const step = await load?.end(isDry).catch(asOutputError);
       if (step !== undefined && step.load.from === step.load.to) await committer?.maintain?.();

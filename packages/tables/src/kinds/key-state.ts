@@ -1,5 +1,5 @@
 /** Decides from the marks of a run's outputs what its key means there. */
-import { type Basis, FanfoldError, markConflict, markOutcome, recoverWith } from "@fanfold/job";
+import { type Basis, FanfoldError, isTwinDigest, markConflict, markOutcome, recoverWith } from "@fanfold/job";
 import type { NamedMark } from "../input/unmarked-outputs.js";
 
 export interface RunKey {
@@ -27,7 +27,7 @@ export function keyStateOf(
   for (const { output, place, mark, others = [], isUnknown } of marks) {
     if (markOutcome(step, mark) === "conflict") throw markConflict(step, place);
     // Another job may make other rows of the same input, so this is not proof of a repeat.
-    const twin = others.find(([, each]) => each === run.digest && each !== 1)?.[0];
+    const twin = others.find(([, each]) => isTwinDigest(each, run.digest))?.[0];
     if (mark !== 0 || (twin === undefined && !isUnknown) || recover.includes("all")) continue;
     // A schedule, whose digests are odd, takes no answer.
     const way =

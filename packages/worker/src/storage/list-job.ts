@@ -60,7 +60,7 @@ export async function listJob(
       return opened.splits;
     }));
   const digests = job.run && new RunDigests(job.run, sources, out);
-  const key = job.once && { ...job.once, digest: digests?.ofKey(job.once) ?? 1 };
+  const key = job.once && { ...job.once, digest: (await digests?.ofKey(job.once)) ?? 1 };
   const start = await openBasis({ ...options, out, sources, sinks, warn, key });
   if (start.isRepeat) return { tables: [], sinks: [], isRepeat: true };
   const followed = open && (await followSources(start.sources, open, warn));
@@ -81,13 +81,13 @@ export async function listJob(
     known?.map((own, n) => followed?.[n] ?? own),
   )) {
     start.see(source, splits);
-    append?.see(source, splits);
+    digests?.see(source, splits);
     await take(source++, splits);
   }
   const origin = append?.origin();
   if (origin !== undefined && out !== null)
     await checkStoppedJob(out, { origin, recover: job.recover, warn });
-  const basis = await start.end();
+  const basis = await start.end(key && digests && { ...key, digest: await digests.ofKey(key) });
   return origin === undefined ? basis : { tables: [], sinks: [], ...basis, origin };
 }
 

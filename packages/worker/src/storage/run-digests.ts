@@ -1,8 +1,10 @@
 /** The digests by which outputs tell one run from another: that of a key (`marks.ts` in `job`), and the `Origin` of an append without one. */
 import { createHash, type Hash, hash } from "node:crypto";
+import { createReadStream } from "node:fs";
 import { isAbsolute, relative } from "node:path";
+import { buffer } from "node:stream/consumers";
 import { isDeepStrictEqual } from "node:util";
-import { type Origin, type Split, withoutQuery } from "@fanfold/job";
+import { keyDigestOf, type Origin, type Split, withoutQuery } from "@fanfold/job";
 import { isStandardInput } from "@fanfold/stores";
 import { givenRecordsReader, type TableInput } from "@fanfold/tables";
 
@@ -18,12 +20,18 @@ export interface RunIdentity {
 
 const signature = /[?&][\w-]*(?:sig|signature|token)=/i;
 
+/** A match of the content only makes a run ask, so a sample is enough. */
+const sample = { files: 16, bytes: 64 * 1024 } as const;
+
+type SampledFile = Pick<Split["ranges"][number], "path" | "fileBytes">;
+
 export class RunDigests {
   readonly #run: RunIdentity;
   /** The paths of each input. Those on a disk are relative to the output, so that a project can move. */
   readonly #paths: readonly (readonly string[])[];
   readonly #sources: readonly TableInput[];
   readonly #files: Hash = createHash("sha256");
+  readonly #sampled: SampledFile[] = [];
 
   constructor(run: RunIdentity, sources: readonly TableInput[], out: string | null) {
     this.#run = run;
@@ -39,8 +47,8 @@ export class RunDigests {
     );
   }
 
-  /** Returns the mark of a key. It has 52 bits, like the id of a list. */
-  ofKey({ name, key }: { readonly name: string; readonly key: string }): number {
+  /** Returns the mark of a key. It has the content of the files that `see` has had. */
+  async ofKey({ name, key }: { readonly name: string; readonly key: string }): Promise<number> {
     // Two jobs whose inputs have no paths are not known to read the same.
     const inputs = [
       ...new Set(this.#paths.flatMap((paths) => (paths.length > 0 ? paths : `job ${name}`))),
@@ -49,14 +57,24 @@ export class RunDigests {
     const params = this.#run.isScheduled
       ? { ...Object(this.#run.params), dueTime: undefined }
       : this.#run.params;
-    const bits = Number.parseInt(hash("sha256", textOf([key, inputs, params])).slice(0, 13), 16);
-    return Math.max(2, bits - (bits % 2)) + Number(this.#run.isScheduled === true);
+    const heads = await Promise.all(this.#sampled.map(headOf));
+    return keyDigestOf({
+      named: bitsOf([key, inputs, params]),
+      content: heads.length > 0 ? bitsOf([key, heads, params]) : 0,
+      isPeriod: this.#run.isScheduled === true,
+    });
   }
 
   see(source: number, splits: readonly Split[]): void {
     for (const { ranges } of splits)
-      for (const { path, start, fileBytes, modifiedMs } of ranges)
-        if (start === 0) this.#files.update(`${source} ${fileBytes} ${modifiedMs} ${path}\0`);
+      for (const range of ranges) {
+        const { path, start, fileBytes, modifiedMs } = range;
+        if (start !== 0) continue;
+        this.#files.update(`${source} ${fileBytes} ${modifiedMs} ${path}\0`);
+        // A pipe has no size, and can be read only once.
+        const mayMove = isAbsolute(path) && fileBytes > 0 && this.#paths[source]!.length > 0;
+        if (mayMove && this.#sampled.length < sample.files) this.#sampled.push(range);
+      }
   }
 
   /** Call it once, after `see` has had all splits. */
@@ -71,6 +89,16 @@ export class RunDigests {
       ...(areFiles && { found: this.#files.digest("base64url") }),
     };
   }
+}
+
+/** A file that cannot be read is left to its task, which reports or skips it. */
+async function headOf({ path, fileBytes }: SampledFile): Promise<string> {
+  const head = await buffer(createReadStream(path, { end: sample.bytes - 1 })).catch(() => path);
+  return `${fileBytes} ${hash("sha256", head)}`;
+}
+
+function bitsOf(value: unknown): number {
+  return hash("sha256", textOf(value), "buffer").readUInt32BE() >>> 7 || 1;
 }
 
 /** Outputs store the digests of this text, so it must not change. */
