@@ -73,6 +73,13 @@ describe.each(["files", "delta"] as const)("in an output of %s", (kind) => {
     expect([await shop.keyed("west", { once: "monday-west" }), await shop.ids()]).toEqual([1, "1,2"]);
   });
 
+  it("an output that a confirmed repeat has filled is known under another name", async () => {
+    const shop = new Shop(kind);
+    shop.put("a.jsonl", 1);
+    await shop.keyed("a.jsonl", { recover: "repeat" });
+    await expect(shop.keyed("a.jsonl", { name: "daily" })).rejects.toThrow("from a job named sales");
+  });
+
   it("a key is refused under another name only for the same inputs and parameters", async () => {
     const shop = new Shop(kind);
     for (const id of [1, 2]) shop.put(`${id}.jsonl`, id);

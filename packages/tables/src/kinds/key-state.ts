@@ -21,7 +21,8 @@ export function keyStateOf(
   recover: readonly string[] = [],
 ): KeyState {
   const [{ key }, isConfirmed] = [run, recover.includes("repeat")];
-  const digest = isConfirmed ? 1 : run.digest;
+  // An odd digest conflicts with no other, and a renamed job still finds it.
+  const digest = isConfirmed && run.digest % 2 === 0 ? run.digest + 1 : run.digest;
   const step = { from: 0, to: digest, ahead: [], key };
   const adopted: { output: string; mark: number }[] = [];
   for (const { output, place, mark, others = [], isUnknown } of marks) {
