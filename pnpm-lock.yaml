@@ -20,7 +20,7 @@ importers:
   .:
     dependencies:
       '@types/node':
-        specifier: '>=20.19.0'
+        specifier: '>=26.0.0'
         version: 26.6.13
       esbuild:
         specifier: ^0.28.2

@@ -9,7 +9,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type BuildOptions, build } from "esbuild";
 import { cacheable } from "./cacheable-text.js";
-import { directImportsAfter, withComputedImports } from "./direct-imports.js";
+import { directImports } from "./direct-imports.js";
 import { lazyBuiltinsOfLibrary } from "./lazy-builtins.js";
 import { resolverFrom } from "./published-files.js";
 
@@ -18,11 +18,9 @@ export const nodeEntries: readonly string[] = ["index", "laws", "testing"];
 
 type Options = BuildOptions & { readonly absWorkingDir: string; readonly outdir: string };
 
-/** @param change edits each of Fanfold's modules */
 export async function bundleForNode(
   { plugins = [], ...options }: Options,
   entries: Readonly<Record<string, string>>,
-  change: (code: string, path: string) => string,
 ): Promise<void> {
   const { absWorkingDir: root, outdir } = options;
   const loaders = nodeEntries.map((name) => `${name}: () => require("./${entries[name]}")`);
@@ -34,11 +32,7 @@ export async function bundleForNode(
     minifyWhitespace: true,
     // Node prints the line of an error that ends a script.
     lineLimit: 100,
-    plugins: [
-      ...plugins,
-      lazyBuiltinsOfLibrary,
-      directImportsAfter((code, path) => withComputedImports(change(code, path))),
-    ],
+    plugins: [...plugins, lazyBuiltinsOfLibrary, directImports],
     banner: {
       js: `const fanfoldUrl=require("node:url").pathToFileURL(__filename).href,fanfoldResolve=${resolverFrom("dist", "fanfoldUrl")};`,
     },

@@ -10,8 +10,7 @@ import { hideFromBundlers, libraryBanner } from "./bundler-proof.js";
 import { directImportsAfter } from "./direct-imports.js";
 import { bundleLazyPackages, lazyPackages } from "./lazy-packages.js";
 import { oneStartupChunk } from "./one-startup-chunk.js";
-import { importPath, pathPattern } from "./portable-paths.js";
-import { withStableShapes } from "./stable-shapes.js";
+import { importPath } from "./portable-paths.js";
 
 /** By the name of the file in `dist`. The root's `package.json` exports them. */
 const entries: Readonly<Record<string, string>> = {
@@ -32,13 +31,6 @@ const bundledTypes: Readonly<Record<string, string>> = {
     "declare namespace v { interface GenericSchema<In, Out> { readonly in?: In; readonly out?: Out } }",
 };
 
-/** Functions of `job` become steps, whose text is analysed and hashed, so they stay as a job's bundle has them. */
-function engineModule(code: string, path: string): string {
-  return /\{\s*\.\.\./.test(code) && !pathPattern(/\/packages\/job\//).test(path)
-    ? withStableShapes(code)
-    : code;
-}
-
 /** Builds the library into `dist` below `root`, which has the compiled packages. */
 export async function bundleLibrary(
   root: string,
@@ -53,7 +45,7 @@ export async function bundleLibrary(
     bundle: true,
     platform: "node",
     format: "esm",
-    target: "node20",
+    target: "node26",
     external: [...external],
     legalComments: "external",
     logLevel: "warning",
@@ -74,7 +66,7 @@ export async function bundleLibrary(
       ...options,
       plugins: [
         ...options.plugins,
-        directImportsAfter(engineModule),
+        directImportsAfter((code) => code),
         oneStartupChunk(root, entries["index"]!),
       ],
       entryPoints: Object.entries(others).map(([name, path]) => ({ in: path, out: modulesName(name) })),
@@ -102,7 +94,7 @@ export async function bundleLibrary(
     bundleLazyPackages(root, { ...options, plugins: [notices] }),
   ]);
   hideFromBundlers(outdir);
-  await bundleForNode(options, entries, engineModule);
+  await bundleForNode(options, entries);
   await writeCommonJsEntries(root, outdir);
   for (const dir of [outdir, join(root, "packages/fanfold/dist")])
     writeFallback(join(dir, "fallback/fanfold"));

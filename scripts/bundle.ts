@@ -16,7 +16,6 @@ import { directImports } from "./direct-imports.js";
 import { lazyBuiltins } from "./lazy-builtins.js";
 import { lazyPackages } from "./lazy-packages.js";
 import { resolverFrom } from "./published-files.js";
-import { withStableShapes } from "./stable-shapes.js";
 import { ThirdPartyNotices } from "./third-party-notices.js";
 import { unwatchedFiles } from "./unwatched-files.js";
 
@@ -41,7 +40,7 @@ const common = {
   bundle: true,
   platform: "node",
   format: "cjs",
-  target: "node20",
+  target: "node26",
   external,
   logLevel: "warning",
 } satisfies BuildOptions;
@@ -136,7 +135,7 @@ async function bundleProgram({ name, entry, dir, starter, plugins = [] }: Progra
   const [code, notices] = ["js", "LEGAL.txt"].map((end) =>
     outputFiles.find(({ path }) => path.endsWith(end)),
   );
-  const contents = cacheable(name, withStableShapes(code?.text ?? ""));
+  const contents = cacheable(name, code?.text ?? "");
   // Programs are named by their content: those of the last build would pile up.
   rmSync(join(root, dir), { recursive: true, force: true });
   mkdirSync(join(root, dir), { recursive: true });

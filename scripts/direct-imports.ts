@@ -19,13 +19,13 @@ const barrels = new Map<string, Barrel>();
  * Only names that a barrel re-exports one by one; whatever it stars or makes itself is imported from it as before.
  * @param change edits each module first, because only one plugin can load a file
  */
-export const directImportsAfter = (change: (code: string, path: string) => string): Plugin => ({
+export const directImportsAfter = (change: (code: string) => string): Plugin => ({
   name: "direct-imports",
   setup(build) {
     build.onLoad(
       { filter: pathPattern(/\/packages\/[a-z]+\/dist\/[^/]+(\/[^/]+)*\.js$/), namespace: "file" },
       async ({ path }) => {
-        const code = change(readFileSync(path, "utf8"), path);
+        const code = change(readFileSync(path, "utf8"));
         const pattern = /^(import|export) \{([^}]*)\} from "((?:@fanfold\/[a-z]+)|fanfold)";$/gm;
         const parts: string[] = [];
         let end = 0;

@@ -50,7 +50,7 @@ async function loadSimulation(): Promise<Simulation> {
   const outfile = join(dir, "simulation.mjs");
   try {
     const entryPoints = [join(root, "packages/paxos/test/simulation/run-seeds.ts")];
-    await build({ entryPoints, outfile, bundle: true, platform: "node", format: "esm", target: "node20" });
+    await build({ entryPoints, outfile, bundle: true, platform: "node", format: "esm", target: "node26" });
     return (await import(pathToFileURL(outfile).href)) as Simulation;
   } finally {
     rmSync(dir, { recursive: true, force: true });

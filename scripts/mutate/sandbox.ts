@@ -18,6 +18,6 @@ export function makeSandbox(root: string, copy: string, changed: readonly Source
     symlinkSync(join(root, "node_modules", name), join(copy, "node_modules", name));
   for (const { name, content } of changed) {
     const built = name.replace("/src/", "/dist/").replace(/\.ts$/, ".js");
-    writeFileSync(join(copy, built), transformSync(content, { loader: "ts", target: "es2023" }).code);
+    writeFileSync(join(copy, built), transformSync(content, { loader: "ts", target: "node26" }).code);
   }
 }

@@ -61,7 +61,7 @@ export class Relay {
       ({ to, port }, n): Route => ({ port: firstPort + n, host: to.address, targetPort: port }),
     );
     const source = readFileSync(new URL("relay-process.ts", import.meta.url), "utf8");
-    const { code } = transformSync(source, { loader: "ts", format: "esm", target: "node20" });
+    const { code } = transformSync(source, { loader: "ts", format: "esm", target: "node26" });
     const [file = "", ...through] = host.namespace.through;
     const node = [process.execPath, "--input-type=module", "--eval", code, "--", JSON.stringify(routes)];
     const child = spawn(file, [...through, ...node], { stdio: ["pipe", "pipe", "inherit"] });

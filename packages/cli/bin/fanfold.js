@@ -4,15 +4,11 @@
 const { existsSync } = require("node:fs");
 const { join } = require("node:path");
 
-// The versions that earlier releases took are not refused.
-const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-if (!(major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19))) {
-  // From 22.2 on, Node has all that the command uses, but programs cannot require() the library.
-  const mayWork = major === 22 && minor >= 2;
+if (Number.parseInt(process.versions.node, 10) < 26 && !process.versions.bun && !process.versions.deno) {
   console.error(
-    `${mayWork ? "warning" : "error USAGE"}: fanfold needs Node 26 or newer; this is ${process.version}.`,
+    `error USAGE: fanfold needs Node 26 or newer; this is ${process.version}. Install it from https://nodejs.org.`,
   );
-  if (!mayWork) process.exit(2);
+  process.exit(2);
 }
 const main = join(__dirname, "../dist/bundle/main.cjs");
 if (!existsSync(main)) {

@@ -293,7 +293,7 @@ export class PlantedSimulation {
       bundle: true,
       platform: "node",
       format: "esm",
-      target: "node20",
+      target: "node26",
       external: ["esbuild", "bufferutil", "utf-8-validate", "msgpackr-extract"],
       logLevel: "error",
       banner: {

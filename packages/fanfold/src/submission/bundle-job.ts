@@ -240,7 +240,7 @@ function optionsFor(jobFile: string, plugins: Plugin[], hasFiles = false): JobBu
     bundle: true,
     platform: "node",
     format: "esm",
-    target: "node20",
+    target: "node26",
     conditions: ["fanfold-job"],
     sourcemap: "external",
     sourcesContent: false,

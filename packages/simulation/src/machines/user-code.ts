@@ -82,7 +82,7 @@ export class UserCode {
       ({ code, map } = await transform(source, {
         format: "cjs",
         platform: "node",
-        target: "node20",
+        target: "node26",
         logLevel: "silent",
         sourcemap: true,
         sourcefile: bundle.jobFile,
