@@ -465,9 +465,6 @@ importers:
       '@fanfold/stores':
         specifier: workspace:^
         version: link:../stores
-      '@hpcc-js/wasm-zstd':
-        specifier: 1.19.1
-        version: 1.19.1
       '@uwdata/flechette':
         specifier: 2.8.1
         version: 2.8.1
@@ -777,9 +774,6 @@ importers:
       seek-bzip:
         specifier: 2.0.0
         version: 2.0.0
-      zstddec:
-        specifier: 0.3.4
-        version: 0.3.4
     devDependencies:
       '@types/aws4':
         specifier: ^1.11.6
@@ -2099,9 +2093,6 @@ packages:
     engines: {node: '>=18'}
     cpu: [x64]
     os: [win32]
-
-  '@hpcc-js/wasm-zstd@1.19.1':
-    resolution: {integrity: sha512-aOyYT8SqrxLj7sdt1/9iFcecFiuwH9jWKgEHLlpALfffqMkK2hSWP3PRpd2W1a7CXQkkdbWDPQccv9+nQoiV2w==}
 
   '@istanbuljs/schema@0.1.6':
     resolution: {integrity: sha512-+Sg6GCR/wy1oSmQDFq4LQDAhm3ETKnorxN+y5nbLULOR3P0c14f2Wurzj3/xqPXtasLFfHd5iRFQ7AJt4KH2cw==}
@@ -4053,9 +4044,6 @@ packages:
   zod@4.7.3:
     resolution: {integrity: sha512-N4x3/CJyZ+SUb0j05mCS8dRe/mL6/w+GfKgDUOInZ1SodEziD5XvzyuvjafW3T1zQsOFm0BFiXnY+DzH99U79g==}
 
-  zstddec@0.3.4:
-    resolution: {integrity: sha512-3Y/NMP6MNdp9b0fWhjCUGiybog7RC3EbUSIJLWnfjylOvnbuGykeu4zYUuH4IRLy5xI7NytXTHN3CWQKIN3cSg==}
-
 snapshots:
 
   '@andrewbranch/untar.js@1.0.4': {}
@@ -5119,8 +5107,6 @@ snapshots:
 
   '@esbuild/win32-x64@0.28.2':
     optional: true
-
-  '@hpcc-js/wasm-zstd@1.19.1': {}
 
   '@istanbuljs/schema@0.1.6': {}
 
@@ -6796,5 +6782,3 @@ snapshots:
       pend: 1.2.0
 
   zod@4.7.3: {}
-
-  zstddec@0.3.4: {}

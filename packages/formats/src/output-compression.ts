@@ -2,37 +2,12 @@
  * The compressors of writers. Each call gives a whole gzip member or zstd frame, so a file is a sequence of them, as
  * parallel compressors write it. Writers stay synchronous that way, and their files can be concatenated.
  */
-import { constants, crc32, deflateRawSync, gzipSync } from "node:zlib";
-import { type CompressionOption, FanfoldError } from "@fanfold/job";
-import { hasRoomForWasm } from "@fanfold/records";
-import { type Compress, noAddressSpace, type Outlet } from "@fanfold/stores";
-
-/** The compression level, which is zstd's own default. */
-const zstdLevel = 3;
-
-let compressZstd: Compress | undefined;
-
-/** Returns a promise if a library must be loaded before `compressorOf` is called. */
-export function loadCompressor({
-  compression,
-}: {
-  readonly compression?: string | undefined;
-}): Promise<void> | undefined {
-  return compression === "zstd" && compressZstd === undefined ? loadZstd() : undefined;
-}
-
-async function loadZstd(): Promise<void> {
-  const { Zstd } = await import("@hpcc-js/wasm-zstd");
-  const zstd = await Zstd.load().catch((error: Error) => {
-    throw hasRoomForWasm() ? error : noAddressSpace(error);
-  });
-  compressZstd = (bytes) => zstd.compress(bytes, zstdLevel);
-}
+import { constants, crc32, deflateRawSync, gzipSync, zstdCompressSync } from "node:zlib";
+import type { CompressionOption } from "@fanfold/job";
+import type { Compress, Outlet } from "@fanfold/stores";
 
 export function compressorOf(compression: "gzip" | "zstd"): Compress {
-  if (compression === "gzip") return (bytes) => gzipSync(bytes);
-  if (compressZstd === undefined) throw new FanfoldError("INTERNAL", "the zstd library was not loaded");
-  return compressZstd;
+  return (bytes) => (compression === "gzip" ? gzipSync(bytes) : zstdCompressSync(bytes));
 }
 
 /**

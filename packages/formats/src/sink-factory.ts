@@ -18,7 +18,6 @@ import { FolderSink } from "./folders/folder-sink.js";
 import { RowFolders } from "./folders/row-folders.js";
 import { formatWriter } from "./known-formats.js";
 import { NumberedSink } from "./numbered-sink.js";
-import { loadCompressor } from "./output-compression.js";
 import { WideningSink } from "./widening-sink.js";
 
 /**
@@ -32,12 +31,7 @@ export function createSinkFactory(): SinkFactory {
 }
 
 function load(writers: readonly InternalWriterSpec[]): Promise<void> | undefined {
-  const loading = writers.flatMap((writer) =>
-    [
-      formatWriter(writer).load?.(writer) ?? [],
-      (writer.kind !== "records" && loadCompressor(writer)) || [],
-    ].flat(),
-  );
+  const loading = writers.flatMap((writer) => formatWriter(writer).load?.(writer) ?? []);
   return loading.length === 0 ? undefined : Promise.all(loading).then(() => undefined);
 }
 

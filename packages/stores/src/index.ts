@@ -36,7 +36,7 @@ export {
   textFormOf,
   textHeadBytes,
 } from "./bytes/text-form.js";
-export { noAddressSpace, zstdBufferDecompressor } from "./bytes/zstd-library.js";
+export { decompressZstd } from "./bytes/zstd-decompressor.js";
 export { DiskSort } from "./disk/disk-sort.js";
 export { ExactFolders } from "./disk/exact-folders.js";
 export { chunksOfFile } from "./disk/file-chunks.js";

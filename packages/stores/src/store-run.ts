@@ -107,7 +107,7 @@ export interface StoreRunOptions {
   readonly variables?: Variables | undefined;
 }
 
-/** Calls `work` in a new run. Before Node 24, this slows down every promise of the process until all runs have ended. */
+/** Calls `work` in a new run. */
 export async function inStoreRun<T>(work: () => Promise<T>, options: StoreRunOptions = {}): Promise<T> {
   const { signal, token = currentRunToken(), variables = currentStoreRun()?.variables } = options;
   const run = options.run ?? new StoreRun(variables);

@@ -5,7 +5,7 @@ import { TableSink } from "../columns/table-sink.js";
 import type { FormatReader, FormatWriter } from "../format.js";
 import { beginningOf } from "../open-input.js";
 import { ArrowEncoder } from "./arrow-encoder.js";
-import { loadArrowWriter } from "./arrow-library.js";
+import { arrowLibrary } from "./arrow-library.js";
 import { arrowBatches, describeArrow } from "./arrow-records.js";
 import { fileStart, isArrowFile } from "./ipc-messages.js";
 
@@ -18,7 +18,7 @@ export const arrowReader: FormatReader<ArrowSpec> = {
 };
 
 export const arrowWriter: FormatWriter<ArrowSpec> = {
-  load: loadArrowWriter,
+  load: async () => void (await arrowLibrary()),
   open: (spec, fileStem, memory) =>
     new TableSink(`${fileStem}.${spec.isStream ? "arrows" : "arrow"}`, spec, {
       begin: (columns, append) => new ArrowEncoder(spec, columns, append),

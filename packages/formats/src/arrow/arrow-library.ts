@@ -3,16 +3,13 @@
  * lists the exports that are used.
  */
 
-import { type ArrowSpec, FanfoldError } from "@fanfold/job";
-import { hasRoomForWasm } from "@fanfold/records";
-import { zstdBufferDecompressor } from "@fanfold/stores";
+import { FanfoldError } from "@fanfold/job";
+import { decompressZstd } from "@fanfold/stores";
 import type { ArrowLibrary } from "../columns/arrow-types.js";
-import { compressorOf, loadCompressor } from "../output-compression.js";
+import { compressorOf } from "../output-compression.js";
 import { compressLz4, decompressLz4 } from "./lz4-frame.js";
 
 let library: ArrowLibrary | undefined;
-/** Compression and decompression are separate modules, and each is loaded only when needed. */
-let decompressZstd: ((bytes: Uint8Array, length: number) => Uint8Array) | undefined;
 
 export async function arrowLibrary(): Promise<ArrowLibrary> {
   if (library !== undefined) return library;
@@ -23,7 +20,7 @@ export async function arrowLibrary(): Promise<ArrowLibrary> {
   });
   loaded.setCompressionCodec(loaded.CompressionType.ZSTD, {
     decode(bytes, length) {
-      const decoded = decompressZstd!(bytes, length);
+      const decoded = decompressZstd(bytes, length);
       if (decoded.length !== length) throw new Error("zstd data does not have its stated length");
       return decoded;
     },
@@ -31,21 +28,6 @@ export async function arrowLibrary(): Promise<ArrowLibrary> {
   });
   library = loaded;
   return loaded;
-}
-
-/** Loads the zstd decoder. Await it before decoding a batch that is compressed with zstd. */
-export async function loadZstdReader(): Promise<void> {
-  if (decompressZstd !== undefined) return;
-  if (hasRoomForWasm()) decompressZstd = await zstdBufferDecompressor();
-  else {
-    const { decompressZstd: inJavaScript } = await import("hyparquet-compressors");
-    decompressZstd = (bytes) => inJavaScript(bytes).slice();
-  }
-}
-
-export async function loadArrowWriter(spec: ArrowSpec): Promise<void> {
-  await arrowLibrary();
-  await loadCompressor(spec);
 }
 
 export function loadedArrowLibrary(): ArrowLibrary {

@@ -16,7 +16,7 @@ import { corrupt, unsupported } from "../file-errors.js";
 import type { FileLook, ReadContext } from "../format.js";
 import type { OpenInput } from "../open-input.js";
 import { type ArrowInput, type Message, openArrow } from "./arrow-input.js";
-import { arrowLibrary, loadZstdReader } from "./arrow-library.js";
+import { arrowLibrary } from "./arrow-library.js";
 import { type ArrowSchema, schemaOf } from "./arrow-schema.js";
 import { rawValues, storedColumnsOf } from "./arrow-values.js";
 import { BatchChecks } from "./batch-checks.js";
@@ -141,7 +141,6 @@ async function* tablesOf({
     const { type, dictionary } = message;
     if (type === "schema")
       throw new Error("it has a second schema; pass concatenated streams as separate files");
-    if (message.isZstd) await loadZstdReader();
     checks.check(message);
     if (dictionary?.isDelta === false)
       dictionaries = dictionaries.filter((other) => other.dictionary?.id !== dictionary.id);

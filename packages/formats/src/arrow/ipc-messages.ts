@@ -27,7 +27,6 @@ export function prefixOf(start: Buffer): { readonly prefix: number; readonly met
 }
 
 const messageTypes = [undefined, "schema", "dictionary", "batch"] as const;
-const zstdCodec = 1;
 
 export interface MessageHeader {
   readonly type: "schema" | "dictionary" | "batch";
@@ -35,7 +34,6 @@ export interface MessageHeader {
   readonly headBytes: number;
   readonly bodyBytes: number;
   readonly rows: number;
-  readonly isZstd: boolean;
   readonly dictionary?: { readonly id: number; readonly isDelta: boolean };
 }
 
@@ -72,7 +70,6 @@ export function headerOf(message: Buffer): MessageHeader {
     headBytes: prefix + metadata,
     bodyBytes,
     rows,
-    isZstd: batch?.table(3)?.integer(0, 1) === zstdCodec,
   };
   if (type !== "dictionary") return header;
   return { ...header, dictionary: { id: content.integer(0, 8), isDelta: content.integer(2, 1) !== 0 } };

@@ -1,16 +1,15 @@
 /** An open Parquet file: its columns, its row groups, and the lazily loaded libraries that decode it. */
 
 import { brotliDecompressSync, gunzipSync } from "node:zlib";
-import { hasRoomForWasm } from "@fanfold/records";
 import {
   type ByteSpan,
   bytesAt,
+  decompressZstd,
   edgeBytes,
   fillFrom,
   type InputFile,
   type Signature,
   signatureOf,
-  zstdBufferDecompressor,
 } from "@fanfold/stores";
 import type {
   AsyncBuffer,
@@ -213,16 +212,12 @@ function slicesOf(file: InputFile): AsyncBuffer["slice"] {
 
 type Decompress = (bytes: Uint8Array, length: number) => Uint8Array;
 
-/** Loads only the codecs that the file uses: zstd alone takes as long as reading a million rows. */
+/** Loads the library for LZ4 only if the file uses it. */
 async function compressors({ decompressPage }: ParquetLibrary, metadata: FileMetaData): Promise<Compressors> {
   const used = new Set(
     metadata.row_groups.flatMap(({ columns }) => columns.map((each) => each.meta_data?.codec)),
   );
-  const hasWasm = hasRoomForWasm();
-  const needsMore = used.has("LZ4") || used.has("LZ4_RAW") || (used.has("ZSTD") && !hasWasm);
-  const more = needsMore ? await import("hyparquet-compressors") : undefined;
-  const zstd: Decompress =
-    used.has("ZSTD") && hasWasm ? await zstdBufferDecompressor() : (bytes) => more!.decompressZstd(bytes);
+  const more = used.has("LZ4") || used.has("LZ4_RAW") ? await import("hyparquet-compressors") : undefined;
   // A page of nulls has no values. Writers compress that to one byte or to nothing.
   const unlessEmpty = (decompress: Decompress): Decompress => {
     return (bytes, length) => (length === 0 ? new Uint8Array() : decompress(bytes, length));
@@ -234,7 +229,7 @@ async function compressors({ decompressPage }: ParquetLibrary, metadata: FileMet
     }),
     GZIP: unlessEmpty((bytes) => gunzipSync(bytes)),
     BROTLI: unlessEmpty((bytes) => brotliDecompressSync(bytes)),
-    ZSTD: unlessEmpty(zstd),
+    ZSTD: unlessEmpty(decompressZstd),
     LZ4: unlessEmpty((bytes, length) => more!.decompressLz4(bytes, length)),
     LZ4_RAW: unlessEmpty((bytes, length) => more!.decompressLz4Raw(bytes, length)),
   };

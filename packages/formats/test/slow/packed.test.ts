@@ -76,6 +76,13 @@ describe.each(programs)("input packed by %s", (program) => {
     }
   });
 
+  test("that is cut within the signature of a later part fails", async () => {
+    for (const length of [1, 2, 3]) {
+      const path = fileOf(folder, "cut", Buffer.concat([packed("a\n"), packed("b\n").subarray(0, length)]));
+      expect((await refusalOf(path)).message).toContain("is truncated");
+    }
+  });
+
   test("with something else behind it fails, and says where it begins", async () => {
     const parts = Buffer.concat([packed("data\n"), packed("more\n")]);
     for (const garbage of ["-- end --\n", "\0\0x", "x"]) {

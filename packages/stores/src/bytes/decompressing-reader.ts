@@ -9,11 +9,11 @@ import { bzip2Decompressor } from "./bzip2-decompressor.js";
 import { CompressedDataError, type Decompressor } from "./decompressor.js";
 import type { ByteReader, InputFile } from "./input-file.js";
 import { inputName, isStandardInput } from "./standard-input.js";
-import { zstdDecompressor } from "./zstd-decompressor.js";
+import { ZstdDecompressor } from "./zstd-decompressor.js";
 
 /** Creates the decompressor of each format. The keys are the names of the formats' command-line programs. */
 export const decompressors: Readonly<Record<"zstd" | "bzip2", () => Promise<Decompressor>>> = {
-  zstd: zstdDecompressor,
+  zstd: async () => new ZstdDecompressor(),
   bzip2: bzip2Decompressor,
 };
 
@@ -27,7 +27,7 @@ export class DecompressingReader implements ByteReader {
   readonly #program: keyof typeof decompressors;
   readonly #decompressor: Decompressor;
   readonly #chunk: Buffer = Buffer.allocUnsafeSlow(chunkBytes);
-  #pieces: Iterator<Buffer, unknown> = [].values();
+  #pieces: Iterator<Buffer, unknown> | AsyncIterator<Buffer, unknown> = [].values();
   #piece: Buffer = Buffer.alloc(0);
   #used = 0;
   #decompressedBytes = 0;
@@ -64,7 +64,7 @@ export class DecompressingReader implements ByteReader {
   async #refill(target: Buffer, at: number, length: number): Promise<number> {
     try {
       for (;;) {
-        const next = this.#pieces.next();
+        const next = await this.#pieces.next();
         if (next.done !== true) {
           this.#piece = next.value;
           this.#used = 0;
@@ -74,9 +74,7 @@ export class DecompressingReader implements ByteReader {
         if (this.#isAtEnd) return 0;
         const count = await this.#file.read(this.#chunk, 0, chunkBytes);
         this.#isAtEnd = count === 0;
-        this.#pieces = this.#decompressor
-          .decompress(this.#chunk.subarray(0, count), this.#isAtEnd)
-          [Symbol.iterator]();
+        this.#pieces = this.#decompressor.decompress(this.#chunk.subarray(0, count), this.#isAtEnd);
       }
     } catch (error) {
       if (!(error instanceof CompressedDataError)) throw error;

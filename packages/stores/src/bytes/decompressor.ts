@@ -7,7 +7,7 @@ export interface Decompressor {
    *
    * @throws `CompressedDataError`
    */
-  decompress(bytes: Buffer, isLast: boolean): Iterable<Buffer>;
+  decompress(bytes: Buffer, isLast: boolean): Generator<Buffer, void> | AsyncGenerator<Buffer, void>;
   /** Releases the decompressor's memory. */
   close(): void;
 }

@@ -2,78 +2,74 @@
  * Decompresses Zstandard data (RFC 8878), including concatenated frames, in bounded memory. Checksums are
  * verified.
  */
+import { createZstdDecompress, type ZstdDecompress, zstdCompressSync, zstdDecompressSync } from "node:zlib";
+import { osCodeOf } from "../os-error.js";
 import { CompressedDataError, type DamageKind, type Decompressor } from "./decompressor.js";
-import { type ZstdLibrary, zstdErrorOf, zstdLibrary } from "./zstd-library.js";
 
-/** The most input and output per call, which is one block of the format. */
-const inputBytes = 128 * 1024;
-const outputBytes = 128 * 1024;
-/** The size of the input and output structs. Each has three 32-bit numbers: address, size and position. */
-const structBytes = 12;
+const outputBytes = 256 * 1024;
 
 /** The library's error codes that mean something more specific than corrupt data. */
-const kinds: Readonly<Record<number, DamageKind>> = { 10: "garbage", 16: "memory" };
+const kinds: Readonly<Record<string, DamageKind>> = {
+  ZSTD_error_prefix_unknown: "garbage",
+  ZSTD_error_frameParameter_windowTooLarge: "memory",
+};
 
-export async function zstdDecompressor(): Promise<Decompressor> {
-  return new ZstdDecompressor(await zstdLibrary());
+/** A frame with this text follows the data. Unlike the end of the stream, it also shows a cut within a frame's first bytes. */
+const endText = "This frame is read only if the one before it is whole.";
+
+/** Decompresses zstd data that has at most `length` bytes. */
+export function decompressZstd(bytes: Uint8Array, length: number): Uint8Array {
+  return zstdDecompressSync(bytes, { chunkSize: length + 64, maxOutputLength: length || 1 });
 }
 
-class ZstdDecompressor implements Decompressor {
-  readonly #library: ZstdLibrary;
-  readonly #context: number;
-  readonly #place: number;
-  readonly #out: Buffer = Buffer.allocUnsafeSlow(outputBytes);
-  #taken = 0;
-  /** Whether the last frame has ended and no next one has begun. */
-  #isBetween = true;
+export class ZstdDecompressor implements Decompressor {
+  #wake: () => void = () => undefined;
+  #stream: ZstdDecompress = this.#opened();
+  /** The position at which the stream began. */
+  #start = 0;
 
-  constructor(library: ZstdLibrary) {
-    this.#library = library;
-    this.#context = library.ZSTD_createDCtx();
-    this.#place = library.malloc(2 * structBytes + inputBytes + outputBytes);
-  }
-
-  *decompress(bytes: Buffer, isLast: boolean): Generator<Buffer, void, undefined> {
-    for (let at = 0; at < bytes.length; at += inputBytes)
-      yield* this.#step(bytes.subarray(at, at + inputBytes));
-    if (isLast && !this.#isBetween) throw new CompressedDataError("cut", this.#taken);
+  async *decompress(bytes: Buffer, isLast: boolean): AsyncGenerator<Buffer, void, undefined> {
+    for (let rest = bytes; rest.length > 0;) {
+      rest = yield* this.#piecesOf(rest);
+      if (rest.length === 0) break;
+      // A stream ends silently at bytes that it does not expect after a frame. A new one reports them.
+      this.#start += this.#stream.bytesWritten;
+      this.close();
+      this.#stream = this.#opened();
+    }
+    if (!isLast) return;
+    const [end, pieces] = [
+      this.#start + this.#stream.bytesWritten,
+      this.#piecesOf(zstdCompressSync(endText)),
+    ];
+    const last = await Array.fromAsync(pieces).catch(() => []);
+    if (String(Buffer.concat(last)) !== endText) throw new CompressedDataError("cut", end);
   }
 
   close(): void {
-    this.#library.ZSTD_freeDCtx(this.#context);
-    this.#library.free(this.#place);
+    this.#stream.destroy();
   }
 
-  *#step(bytes: Buffer): Generator<Buffer, void, undefined> {
-    const input = this.#place;
-    const output = input + structBytes;
-    const source = output + structBytes;
-    const target = source + inputBytes;
-    const numbers = (at: number, values: readonly number[]): void => {
-      new Uint32Array(this.#library.memory.buffer, at, values.length).set(values);
-    };
-    new Uint8Array(this.#library.memory.buffer).set(bytes, source);
-    let [used, isFull] = [0, false];
-    while (used < bytes.length || isFull) {
-      numbers(input, [source, bytes.length, used]);
-      numbers(output, [target, outputBytes, 0]);
-      const result = this.#library.ZSTD_decompressStream(this.#context, output, input);
-      const error = zstdErrorOf(result);
-      if (error !== undefined) throw this.#damage(error);
-      // Fetch the buffer again, because it is replaced when the memory grows.
-      const { buffer } = this.#library.memory;
-      const [, , taken = 0, , , made = 0] = new Uint32Array(buffer, input, 6);
-      this.#taken += taken - used;
-      this.#isBetween = result === 0;
-      [used, isFull] = [taken, made === outputBytes && result !== 0];
-      if (made === 0) continue;
-      this.#out.set(new Uint8Array(buffer, target, made));
-      yield this.#out.subarray(0, made);
+  #opened(): ZstdDecompress {
+    const wake = (): void => this.#wake();
+    return createZstdDecompress({ chunkSize: outputBytes }).on("readable", wake).on("error", wake);
+  }
+
+  /** Returns the bytes that the stream has not taken. */
+  async *#piecesOf(bytes: Buffer): AsyncGenerator<Buffer, Buffer, undefined> {
+    const [stream, before] = [this.#stream, this.#stream.bytesWritten];
+    let isTaken = false;
+    stream.write(bytes, () => {
+      isTaken = true;
+      this.#wake();
+    });
+    for (let piece: Buffer | null = stream.read(); piece !== null || !isTaken; piece = stream.read()) {
+      if (piece !== null) yield piece;
+      else if (stream.errored) break;
+      else await new Promise<void>((resolve) => (this.#wake = resolve));
     }
-  }
-
-  #damage(error: number): CompressedDataError {
-    const kind = kinds[error] ?? "data";
-    return new CompressedDataError(kind === "garbage" && !this.#isBetween ? "data" : kind, this.#taken);
+    const at = this.#start + stream.bytesWritten;
+    if (stream.errored) throw new CompressedDataError(kinds[osCodeOf(stream.errored) ?? ""] ?? "data", at);
+    return bytes.subarray(stream.bytesWritten - before);
   }
 }
