@@ -299,7 +299,7 @@ export class ExecutorPool {
       { handshake, cwd, env, nodeFlags, bytesMax },
       {
         onPrinted: (stream, line) => {
-          if (stream === "stderr") executor.stderrTail.add(line);
+          if (stream === "stderr" && !executor.stderrTail.add(line)) return;
           this.#handlers.onPrinted(executor.running?.attempt, stream, line);
         },
         onOverLimit: (how) => executor.running && this.#handlers.onOverLimit?.(executor.running.attempt, how),
