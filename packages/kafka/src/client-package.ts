@@ -1,6 +1,6 @@
 /**
- * Loads `@platformatic/kafka`, which provides connections with TLS and SASL, requests and codecs. It needs a later Node than this
- * workspace does, so it is no dependency, and the parts in use are declared here.
+ * Loads `@platformatic/kafka`, which provides connections with TLS and SASL, requests and codecs. Users install it, so the parts
+ * in use are declared here.
  */
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -91,13 +91,8 @@ export interface ClientPackage {
 const [name, leastMajor, leastMinor] = ["@platformatic/kafka", 2, 15];
 const install = `npm install ${name}@^${leastMajor}.${leastMinor}`;
 
-/** @throws `JOB_LOAD_FAILED` if the package is missing or too old, or if Node is */
+/** @throws `JOB_LOAD_FAILED` if the package is missing or too old */
 export async function loadClient(): Promise<ClientPackage> {
-  const [node, nodeMinor] = process.versions.node.split(".").map(Number) as [number, number];
-  if (node < 22 || (node === 22 && nodeMinor < 22) || node === 23 || (node === 24 && nodeMinor < 6))
-    throw unusable(
-      `Node 22.22, or 24.6 and later, because its client ${name} does. This is Node ${process.versions.node}.`,
-    );
   const client = await imported();
   const [major = 0, minor = 0] = String(client.clientSoftwareVersion).split(".").map(Number);
   if (major > leastMajor || (major === leastMajor && minor >= leastMinor)) return client;
@@ -106,15 +101,19 @@ export async function loadClient(): Promise<ClientPackage> {
   );
 }
 
+/** Versions that have the entry `apis` print a deprecation when a request is taken from their root. */
 async function imported(): Promise<ClientPackage> {
   try {
     // @ts-expect-error: the package is not installed here.
-    return await import("@platformatic/kafka");
+    const root = await import("@platformatic/kafka");
+    // @ts-expect-error: the same.
+    return { ...root, ...(await import("@platformatic/kafka/apis").catch(() => ({}))) };
   } catch {
     // A script may have it only in its own project, so try the working directory.
   }
   try {
-    return createRequire(join(process.cwd(), "job.js"))(name);
+    const load = async (path: string): Promise<object> => createRequire(join(process.cwd(), "job.js"))(path);
+    return { ...(await load(name)), ...(await load(`${name}/apis`).catch(() => ({}))) } as ClientPackage;
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException;
     const reason = code === "MODULE_NOT_FOUND" ? "" : ` (${message})`;
