@@ -21,7 +21,7 @@ function outputOf(name: string, env: Record<string, string> = {}): Promise<strin
 }
 
 it.each(readdirSync(examples).filter((name) => name !== "README.md"))("%s gives a command", (name) =>
-  expect(readFileSync(join(examples, name, "README.md"), "utf8")).toMatch(/fanfold run |npx tsx /),
+  expect(readFileSync(join(examples, name, "README.md"), "utf8")).toMatch(/fanfold run |node \S+\.ts/),
 );
 
 itEach(

@@ -61,7 +61,7 @@ describe("the installed package", () => {
     const readme = readFileSync(join(root, "README.md"), "utf8");
     const [, program = ""] = /^```ts program\n([\s\S]*?)^```$/m.exec(readme) ?? [];
     writeFileSync(join(words, "program.ts"), program);
-    expect(type(/^npx .*tsx program\.ts/m.exec(readme)?.[0] ?? "", words)).toContain("line 4");
+    expect(type(/^node program\.ts/m.exec(readme)?.[0] ?? "", words)).toContain("line 4");
   });
 
   it.skipIf(isSample)("starts a project from a global installation, to which the project links", () => {
@@ -81,10 +81,8 @@ describe("the installed package", () => {
     writeFileSync(join(home, "templates.json"), JSON.stringify(project));
     type("npx tsc -p templates.json", home);
     const tests = "tables/sales.test.ts api-calls/label-reviews.test.ts chain/revenue.test.ts";
-    expect(type(`tables/node_modules/.bin/tsx --test ${tests}`, home)).toMatch(/^[#ℹ] pass 4$/m);
-    expect(type("../tables/node_modules/.bin/tsx revenue.ts", join(home, "chain"))).toMatch(
-      /Sweden\W+3\W+2\W+140/,
-    );
+    expect(type(`node --test ${tests}`, home)).toMatch(/^[#ℹ] pass 4$/m);
+    expect(type("node revenue.ts", join(home, "chain"))).toMatch(/Sweden\W+3\W+2\W+140/);
   });
 
   it("has the manual where --help says, and every link in its pages resolves", () => {

@@ -6,11 +6,10 @@ import { dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { shellWord } from "@fanfold/stores";
 import { type ProjectTemplate, runArguments } from "./project-templates.js";
 
-/** The packages needed to run TypeScript programs and tests, and to check their types. */
+/** The packages needed to check the types. */
 const developmentTools: Readonly<Record<string, string>> = {
   "@types/node": "^26.0.0",
-  tsx: "^4.20.0",
-  typescript: ">=5.5",
+  typescript: ">=5.8",
 };
 
 /** The text of a `package.json` for a folder of that name. */
@@ -21,7 +20,7 @@ export function projectPackage(folder: string, fanfold: string, template: Projec
     type: "module",
     scripts: {
       start: `fanfold ${runArguments(template, shellWord).join(" ")} --force`,
-      test: "tsx --test *.test.ts",
+      test: "node --test *.test.ts",
       types: "tsc --noEmit",
     },
     dependencies: { fanfold },

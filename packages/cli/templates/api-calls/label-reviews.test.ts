@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testJob } from "fanfold/testing";
-import pipeline from "./label-reviews.js";
+import pipeline from "./label-reviews.ts";
 
 // The mock refuses its first request, so this also tests a retry.
 test("labels every review, in the order of the input", async () => {

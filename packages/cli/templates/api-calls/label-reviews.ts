@@ -1,5 +1,5 @@
 import { csv, definePipeline, jsonLines } from "fanfold";
-import { startMockApi } from "./mock-api.js";
+import { startMockApi } from "./mock-api.ts";
 
 export default definePipeline({
   name: "label-reviews",

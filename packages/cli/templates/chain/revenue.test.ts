@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { from } from "fanfold";
-import { revenueByCountry } from "./revenue.js";
+import { revenueByCountry } from "./revenue.ts";
 
 test("adds up paid orders by country, highest revenue first", async () => {
   const orders = from([

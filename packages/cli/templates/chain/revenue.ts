@@ -26,5 +26,5 @@ const countries = revenueByCountry(
 // As a job, on all cores: fanfold run revenue.ts --out -
 export default { countries: countries.write(csv()) };
 
-// As a script, in one process: npx tsx revenue.ts
+// As a script, in one process: node revenue.ts
 if (isMain(import.meta)) void countries.show();

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkLaws, testJob } from "fanfold/testing";
-import pipeline from "./sales.js";
+import pipeline from "./sales.ts";
 
 const records = {
   orders: [

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkLaws, testJob } from "fanfold/testing";
-import job from "./word-count.js";
+import job from "./word-count.ts";
 
 const records = ["To be, or not to be", "that is the question"];
 
