@@ -8,8 +8,8 @@ import { runCached } from "./cached-program.js";
 declare const fanfoldProgram: string;
 
 /** The flags with which `executor-launch.ts` starts an executor. */
-const heapFlag = /^--(?:initial-old|min-semi|max-semi)-space-size=/;
-const compilerFlag = /^--no-(?:concurrent-recompilation|flush-bytecode)$/;
+const heapFlag = /^--max-semi-space-size=/;
+const compilerFlag = /^--no-flush-bytecode$/;
 
 const path = join(__dirname, fanfoldProgram);
 const imports = (name: string): Promise<unknown> => import(name);

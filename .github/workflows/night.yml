@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [quick, quick-24, slow-1, slow-2, slow-3, slow-4, slow-5, hosts, spark, hadoop, seaweedfs]
+        part: [quick, slow-1, slow-2, slow-3, slow-4, slow-5, hosts, spark, hadoop, seaweedfs]
     steps:
       - uses: actions/checkout@v4
         with:

@@ -56,9 +56,6 @@ function outcomeOn(runtime: Runtime, project: Project): readonly string[] {
 const node: Runtime = { program: process.execPath };
 const runtimes = (
   [
-    ["Node 20", "node20/bin/node", []],
-    ["Node 22", "node22/bin/node", []],
-    ["Node 24", "node24/bin/node", []],
     ["Node 26", "node26/bin/node", []],
     ["Bun", "bun/bin/bun", []],
     ["Deno", "deno/deno", ["run", "-A"]],

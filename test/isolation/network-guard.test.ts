@@ -18,7 +18,7 @@ it("is loaded in the process of a test", () => {
   expect(Object.keys(createRequire(import.meta.url).cache)).toContain(guard);
 });
 
-for (const name of ["this Node", "node20", "node22", "node24", "node26"]) {
+for (const name of ["this Node", "node26"]) {
   const node =
     name === "this Node"
       ? process.execPath

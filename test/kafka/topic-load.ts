@@ -8,7 +8,7 @@ import { type FanfoldProcess, tempFolder } from "../harness/fanfold-process.js";
 import { type Fault, started, succeeded } from "../loading/lake.js";
 import { notTested } from "../oracles.js";
 
-export const canTestKafka: boolean = hasKafka && Number.parseInt(process.versions.node, 10) >= 24;
+export const canTestKafka: boolean = hasKafka;
 if (!canTestKafka) notTested("Kafka, which needs the packages in FANFOLD_KAFKA");
 
 export const runArguments: readonly string[] = ["job.ts", "--out", "lake", "--mode", "append", "--json"];

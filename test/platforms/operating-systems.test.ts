@@ -81,11 +81,9 @@ describe.skipIf(!hasPs)("on macOS, which has no /proc", () => {
 });
 
 it.each([
-  ["20.18.3", 2, /^error/],
-  ["21.7.3", 2, /^error/],
-  ["22.1.0", 2, /^error/],
-  ["22.11.0", 0, /^warning/],
-  ["22.12.0", 0, /^$/],
+  ["20.18.3", 2, /^error USAGE: fanfold needs Node 26 .*\n$/],
+  ["25.9.0", 2, /^error/],
+  ["26.0.0", 0, /^$/],
 ])("under Node %s the command ends with %i", async (version, exitCode, stderr) => {
   const node = preloading(`Object.defineProperty(process.versions, "node", { value: "${version}" });`);
   expect(await fanfold(["--version"], node)).toMatchObject({

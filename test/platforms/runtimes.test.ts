@@ -3,10 +3,10 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { zstdCompressSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { command, outputLines, tempFolder } from "../harness/fanfold-process.js";
 import { notTested } from "../oracles.js";
-import { breadthIf } from "../tags.js";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const example = join(root, "examples/async-steps");
@@ -14,9 +14,6 @@ const example = join(root, "examples/async-steps");
 describe.each([
   ["Bun", "bun/bin/bun", []],
   ["Deno", "deno/deno", ["run", "-A"]],
-  ["Node 20", "node20/bin/node", []],
-  ["Node 22", "node22/bin/node", []],
-  ["Node 24", "node24/bin/node", []],
 ])("%s", (name, path, flags) => {
   const program = join(process.env["FANFOLD_RUNTIMES"] ?? "/none", path);
   if (!existsSync(program)) notTested(`${name}, since FANFOLD_RUNTIMES does not have it`);
@@ -27,31 +24,43 @@ describe.each([
       env: { ...process.env, DENO_NO_UPDATE_CHECK: "1" },
     });
 
-  it.runIf(existsSync(program))(
-    "runs fanfold run and runJob",
-    breadthIf(name === "Node 22" || name === "Node 24"),
-    () => {
-      const dir = tempFolder();
-      const files = [join(example, "label-reviews.ts"), join(example, "data/reviews.csv")];
-      writeFileSync(join(dir, "fanfold.config.ts"), "export default { workers: 1 as number };");
-      const ran = start(dir, command, "run", ...files, "--out", "out");
-      expect(ran.status, ran.stderr).toBe(0);
-      expect(outputLines(join(dir, "out/totals"))).toContain('{"label":"positive","reviews":5}');
+  it.runIf(existsSync(program))("runs fanfold run and runJob", () => {
+    const dir = tempFolder();
+    const files = [join(example, "label-reviews.ts"), join(example, "data/reviews.csv")];
+    writeFileSync(join(dir, "fanfold.config.ts"), "export default { workers: 1 as number };");
+    const ran = start(dir, command, "run", ...files, "--out", "out");
+    expect(ran.status, ran.stderr).toBe(0);
+    expect(outputLines(join(dir, "out/totals"))).toContain('{"label":"positive","reviews":5}');
 
-      mkdirSync(join(dir, "node_modules"));
-      symlinkSync(root, join(dir, "node_modules/fanfold"));
-      writeFileSync(join(dir, "package.json"), '{ "dependencies": { "fanfold": "*" } }');
-      writeFileSync(join(dir, "words.txt"), "to be to\n");
-      writeFileSync(
-        join(dir, "script.mjs"),
-        `import { runJob } from "fanfold";
+    mkdirSync(join(dir, "node_modules"));
+    symlinkSync(root, join(dir, "node_modules/fanfold"));
+    writeFileSync(join(dir, "package.json"), '{ "dependencies": { "fanfold": "*" } }');
+    writeFileSync(join(dir, "words.txt"), "to be to\n");
+    writeFileSync(
+      join(dir, "script.mjs"),
+      `import { runJob } from "fanfold";
       const run = await runJob(${JSON.stringify(join(root, "examples/word-count/word-count.ts"))}, { inputs: "words.txt", workers: 1, reducers: 1 });
       for await (const pair of run.output()) console.log(pair.join());`,
-      );
-      const { stdout, stderr } = start(dir, "script.mjs");
-      expect(stdout, stderr).toBe("be,1\nto,2\n");
-    },
-  );
+    );
+    const { stdout, stderr } = start(dir, "script.mjs");
+    expect(stdout, stderr).toBe("be,1\nto,2\n");
+  });
+
+  it.runIf(existsSync(program))("reads every frame of a zstd file, and notices a cut", () => {
+    const [dir, frames] = [
+      tempFolder(),
+      Buffer.concat(["a\nb", "c\n"].map((each) => zstdCompressSync(each))),
+    ];
+    writeFileSync(join(dir, "whole.zst"), frames);
+    writeFileSync(join(dir, "cut.zst"), frames.subarray(0, -2));
+    writeFileSync(
+      join(dir, "script.mjs"),
+      `import { from, textLines } from "${join(root, "dist/index.modules.js")}";
+      for (const name of ["whole.zst", "cut.zst"]) console.log(await from(name, textLines()).toArray().then(String, ({ code }) => code));`,
+    );
+    const { stdout, stderr } = start(dir, "script.mjs");
+    expect(stdout, stderr).toBe("a,bc\nINPUT_CORRUPT\n");
+  });
 });
 
 const threaded = `
@@ -73,22 +82,15 @@ export default defineJob({
   output: tsv(),
 });`;
 
-const nodes = ["node20", "node24"].map((name) =>
-  join(process.env["FANFOLD_RUNTIMES"] ?? "/none", name, "bin/node"),
-);
-
-it.each([...new Set([process.execPath, ...nodes])].filter(existsSync))(
-  "bounds an executor's young generation, with flags that its threads do not get: %s",
-  (program) => {
-    const dir = tempFolder();
-    writeFileSync(join(dir, "job.ts"), threaded);
-    writeFileSync(join(dir, "in.txt"), "line\n");
-    const ran = spawnSync(program, [command, "run", "job.ts", "in.txt", "--out", "-"], {
-      cwd: dir,
-      encoding: "utf8",
-    });
-    const [answer, youngBytes] = ran.stdout.split("\t").map(Number);
-    expect(answer, ran.stderr).toBe(42);
-    expect(youngBytes).toBeLessThanOrEqual(2 * 16 * 2 ** 20);
-  },
-);
+it("bounds an executor's young generation, with flags that its threads do not get", () => {
+  const dir = tempFolder();
+  writeFileSync(join(dir, "job.ts"), threaded);
+  writeFileSync(join(dir, "in.txt"), "line\n");
+  const ran = spawnSync(process.execPath, [command, "run", "job.ts", "in.txt", "--out", "-"], {
+    cwd: dir,
+    encoding: "utf8",
+  });
+  const [answer, youngBytes] = ran.stdout.split("\t").map(Number);
+  expect(answer, ran.stderr).toBe(42);
+  expect(youngBytes).toBeLessThanOrEqual(2 * 16 * 2 ** 20);
+});

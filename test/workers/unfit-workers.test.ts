@@ -67,7 +67,7 @@ it("names a worker on which a listing, a task, a commit or the disk hangs, and f
     preloadFor("statSync", "in.txt$", "serve-storage"),
     preloadFor("openSync", "in.txt$", "executor"),
     // The call with which Node loads a module.
-    preloadFor(process.versions.node.startsWith("20.") ? "readFile" : "readFileSync", "bundles", "executor"),
+    preloadFor("readFileSync", "bundles", "executor"),
     preloadFor("rename", "partial-", "serve-storage"),
     preloadFor("mkdirSync", "sick.jobs.j", "^(?!.*executor)"),
   ];

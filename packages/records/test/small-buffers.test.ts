@@ -47,16 +47,14 @@ const flags = [
   "--input-type=module",
 ];
 
-// In Node 26, `small.copy(large)` aborts the process here. Older versions do not discard the code at that point.
-it
-  .skipIf(Number.parseInt(process.versions.node, 10) < 26)
-  .each([
-    "copyBuffer(small, large)",
-    "copyBuffer(large, small)",
-    "keys.copy()",
-    "values.copy()",
-    "decimalKey(decimal)",
-  ])("survives a garbage collection in %s", async (call) => {
+// In Node 26, `small.copy(large)` aborts the process here.
+it.each([
+  "copyBuffer(small, large)",
+  "copyBuffer(large, small)",
+  "keys.copy()",
+  "values.copy()",
+  "decimalKey(decimal)",
+])("survives a garbage collection in %s", async (call) => {
   const { stdout } = await promisify(execFile)(process.execPath, [...flags, "-e", programOf(call)]);
   // Otherwise the code was not optimized or not discarded, and the test has shown nothing.
   expect(stdout).toBe("true false\n");

@@ -1,8 +1,9 @@
 /** Runs many seeds on several threads. A seed's result does not depend on its thread. */
+
+import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
 import { type ErrorReport, FanfoldError } from "@fanfold/job";
-import { availableCores } from "@fanfold/worker";
 import type { SeedResult } from "./run-seed.js";
 import type { SimulationOptions } from "./simulate.js";
 
@@ -33,7 +34,7 @@ function threadEntry(): string {
 
 /** @throws what a seed threw: a failure of the simulation itself. */
 export async function runSeeds(request: SeedsRequest): Promise<void> {
-  const { first, count, threads = availableCores() } = request;
+  const { first, count, threads = availableParallelism() } = request;
   let next = first;
   const takeSeed = (): number | undefined => {
     if (next >= first + count) return undefined;

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { availableCores, type ControlGroups, memoryShare } from "../src/pool/machine-share.js";
+import { type ControlGroups, memoryShare } from "../src/pool/machine-share.js";
 
 const folder = mkdtempSync(join(tmpdir(), "fanfold-groups-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -23,35 +23,6 @@ const gibibyte = 2 ** 30;
 const machine = { bytes: 64 * gibibyte, availableBytes: 50 * gibibyte };
 
 describe("the share of a machine", () => {
-  it.each([
-    ["a container of two cores", "0::/", { "cpu.max": "200000 100000" }, 2],
-    ["part of a core beyond whole ones", "0::/", { "cpu.max": "350000 100000" }, 3],
-    ["less than a core", "0::/", { "cpu.max": "20000 100000" }, 1],
-    ["more than there is", "0::/", { "cpu.max": "9900000 100000" }, 16],
-    ["no limit", "0::/", { "cpu.max": "max 100000" }, 16],
-    [
-      "a service in a slice with a limit",
-      "0::/a.slice/b.service",
-      { "a.slice/cpu.max": "400000 100000", "a.slice/b.service/cpu.max": "max 100000" },
-      4,
-    ],
-    [
-      "version 1, by a path of the host",
-      "4:cpu,cpuacct:/docker/1f\n3:memory:/x",
-      { "cpu/cpu.cfs_quota_us": "150000", "cpu/cpu.cfs_period_us": "50000" },
-      3,
-    ],
-    [
-      "version 1 without a limit",
-      "4:cpu:/",
-      { "cpu/cpu.cfs_quota_us": "-1", "cpu/cpu.cfs_period_us": "100000" },
-      16,
-    ],
-    ["a system without groups", "", {}, 16],
-  ])("in cores: %s", (_, membership, files, cores) => {
-    expect(availableCores(groupsOf(membership, files), 16)).toBe(cores);
-  });
-
   it("in memory: the limit, and what is left of it beside files that the system can forget", () => {
     const files = {
       "memory.max": `${4 * gibibyte}`,

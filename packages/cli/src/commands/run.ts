@@ -4,7 +4,6 @@ import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { setImmediate } from "node:timers/promises";
-import { setFlagsFromString } from "node:v8";
 import { jobOptions, settingName, writerFacts } from "@fanfold/job";
 import { cacheDirName } from "@fanfold/reuse";
 import { spoolStandardInput } from "@fanfold/stores";
@@ -259,7 +258,6 @@ async function runToEnd(
       ...(options.workers === undefined ? {} : { workers: options.workers }),
       ...(options.tempDir === undefined ? {} : { tempDir: options.tempDir }),
     });
-    if (!options.inline) deferEngineWork();
     return await followRun(started, display).catch((error: unknown) => {
       const addsRows = options.mode === "append" || started.job?.load !== undefined;
       throw isPipelineRun(started) && !options.incremental ? withoutResults(error, addsRows) : error;
@@ -273,24 +271,6 @@ async function runToEnd(
   } finally {
     interruption.release();
   }
-}
-
-/**
- * Makes V8 optimize and collect garbage less eagerly. In a short job, that work would take a core from the tasks
- * and never pay off. Call it late, because V8 rejects the precompiled code of Node's own modules once a flag has
- * changed. Node 22 has different flags, and is left unchanged.
- */
-function deferEngineWork(): void {
-  if (Number.parseInt(process.versions.node, 10) >= 22) return;
-  // Optimizes only functions that run for long.
-  setFlagsFromString("--interrupt-budget=1000000");
-  // Collects the old generation only when it reaches its limit.
-  setFlagsFromString("--no-incremental-marking-task");
-  // The program's code is cached at its exit, which needs the flags that it has started with.
-  process.prependListener("exit", () => {
-    setFlagsFromString(`--interrupt-budget=${66 * 1024}`);
-    setFlagsFromString("--incremental-marking-task");
-  });
 }
 
 function isPipelineRun({ job }: Awaited<ReturnType<typeof runJob>>): boolean {

@@ -28,7 +28,6 @@ import {
   type RowInquiry,
   resolveParams,
   strayError,
-  tuneCompiler,
   watchedTask,
 } from "@fanfold/worker";
 import { type EngineJob, JobFolder } from "../job-folder.js";
@@ -110,7 +109,6 @@ async function compute(job: EngineJob, task: SpooledTask, links: ComputeLinks): 
   const params = await resolveParams(definition, decodeValue(job.params as Uint8Array));
   const code = compile(definition, params, job.plan.digest);
   const planned = { ...job, code, canFallBack: job.plan.fallback !== undefined };
-  tuneCompiler();
   const settings = { ...attemptOptions(job, task, links), params };
   const { jobId, out } = job;
   const attempt = `${order.stage}-${order.task}-${order.id}`;

@@ -20,7 +20,6 @@ import type { PrintedBytes } from "../printed-lines.js";
 import { inOwnGroup } from "../process-group.js";
 import { startSideThread, watchStorageCalls } from "../watched-files.js";
 import { type InspectionOrder, performInspection } from "./code-inspection.js";
-import { recordCode, tuneCompiler } from "./compiler-flags.js";
 import { reportOf } from "./error-report.js";
 import { Executor, ownMeans } from "./executor.js";
 import type { ExecutorHandshake } from "./executor-handshake.js";
@@ -171,10 +170,7 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
     joiningPages(
       executorCodec,
       {
-        onMessage: (message) => {
-          if (message.type === "run") tuneCompiler();
-          executor?.take(message);
-        },
+        onMessage: (message) => executor?.take(message),
         onClose: (reason) => {
           console.error(`The connection to the worker was closed: ${reason}`);
           process.exit(1);
@@ -217,4 +213,13 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
     });
   // Start the watcher thread after asking for the first task, because starting a thread is slow.
   if (handshake.isGuarded !== true) setImmediate(watchParent);
+}
+
+const recorded = new Set<string>();
+
+/** Keeps the code that V8 has compiled for later executors, unless one has done so after such work. */
+function recordCode(use: string): void {
+  if (recorded.has(use)) return;
+  recorded.add(use);
+  (Reflect.get(process, Symbol.for("fanfold.recordCode")) as ((use: string) => void) | undefined)?.(use);
 }

@@ -79,7 +79,7 @@ async function record(durationMs: number): Promise<object> {
   }
 }
 
-/** Node 24 has two optimizing compilers. Earlier versions know the flag of the second, but do not use it. */
+/** V8 has two optimizing compilers. */
 function setInlining(isOn: boolean): void {
   for (const compiler of ["turbo", "maglev"])
     setFlagsFromString(`--${isOn ? "" : "no-"}${compiler}-inlining`);

@@ -1,7 +1,9 @@
 /** Chooses the number of slots where the user has not: one per core, as far as they fit in memory. */
+
+import { availableParallelism } from "node:os";
 import { bytesText } from "@fanfold/history";
 import { memoryBytesDefault } from "@fanfold/records";
-import { availableCores, memoryShare } from "./machine-share.js";
+import { memoryShare } from "./machine-share.js";
 
 /** The documented size of an executor beyond `--memory`. */
 const executorOverheadBytes: number = 200 * 1024 * 1024;
@@ -17,7 +19,7 @@ export interface SlotChoice {
 /** Returns at least one slot. `memoryBytes` is the `--memory` of the tasks. */
 export function defaultSlots(
   memoryBytes: number = memoryBytesDefault,
-  cores: number = availableCores(),
+  cores: number = availableParallelism(),
   limitBytes: number = memoryShare().bytes,
 ): SlotChoice {
   const slotBytes = memoryBytes + executorOverheadBytes;

@@ -19,38 +19,20 @@ export function heapLimitOf(bytesMax: number): number {
   return Math.max(16, Math.floor(bytesMax / 2 ** 20));
 }
 
-/** Returns the flags that V8 reads only as it starts. Bun and Deno do not take them. */
-function engineFlags(hasProfiler: boolean): readonly string[] {
-  const { node, bun, deno } = process.versions;
-  if (bun !== undefined || deno !== undefined) return [];
-  // V8 aborts the process if a running collection flushes bytecode while a profile starts.
-  const flags = hasProfiler ? ["--no-flush-bytecode"] : [];
-  // All cores run tasks, so a compiler thread would only compete with a task that runs unoptimised code in
-  // the meantime. From Node 22 on, V8 has a faster intermediate compiler for that period.
-  return Number.parseInt(node, 10) < 22 ? [...flags, "--no-concurrent-recompilation"] : flags;
-}
-
-/** Returns the flags for the sizes of the heap. The program's loader resets them. */
-function heapFlags(): readonly string[] {
-  const { node, bun, deno } = process.versions;
-  if (bun !== undefined || deno !== undefined) return [];
-  // This is the default of Node 20. With that of Node 24, an executor takes 100 MiB more.
-  const young = "--max-semi-space-size=16";
-  // Node refuses to start with a flag that it does not know.
-  if (Number.parseInt(node, 10) > 24) return [young];
-  // A short job ends before V8 first collects its old generation. Such a collection frees little, because most of
-  // the heap is the program, and it discards optimized code.
-  return [young, "--initial-old-space-size=48", "--min-semi-space-size=4"];
-}
+/** Bun and Deno do not take V8's flags. */
+const isNode: boolean = (process.versions["bun"] ?? process.versions["deno"]) === undefined;
 
 export function launch(
   { nodeFlags, bytesMax, cwd, env }: Launch,
   hasProfiler = false,
 ): ChildProcessWithoutNullStreams {
   const hasOwnSizes = /(?:space|heap).size/.test(`${nodeFlags} ${env["NODE_OPTIONS"]}`);
-  const sizes = hasOwnSizes ? [] : heapFlags();
-  const flags = bytesMax === undefined ? sizes : [`--max-old-space-size=${heapLimitOf(bytesMax)}`];
-  return spawn(process.execPath, [...engineFlags(hasProfiler), ...nodeFlags, ...flags, executorMain], {
+  // With the default size of the young generation, an executor takes 100 MiB more. The program's loader resets the flag.
+  const young = isNode && !hasOwnSizes ? ["--max-semi-space-size=16"] : [];
+  const sizes = bytesMax === undefined ? young : [`--max-old-space-size=${heapLimitOf(bytesMax)}`];
+  // V8 aborts the process if a running collection flushes bytecode while a profile starts.
+  const profiling = isNode && hasProfiler ? ["--no-flush-bytecode"] : [];
+  return spawn(process.execPath, [...profiling, ...nodeFlags, ...sizes, executorMain], {
     ...inOwnGroup,
     cwd: existingFolder(cwd),
     env,

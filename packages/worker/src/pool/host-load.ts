@@ -1,10 +1,10 @@
 /** Measures the load of a worker's machine, for display. */
 import { execFile } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
-import { loadavg } from "node:os";
+import { availableParallelism, loadavg } from "node:os";
 import type { HostLoad } from "@fanfold/protocol";
 import { diskOf } from "@fanfold/records";
-import { availableCores, memoryShare } from "./machine-share.js";
+import { memoryShare } from "./machine-share.js";
 
 /**
  * Returns the machine's memory and CPU load. It only reads a few small files, and is called every few
@@ -18,7 +18,7 @@ export function readHostLoad(executorPids: readonly number[]): HostLoad {
     hostBytes: memory.bytes,
     hostAvailableBytes: memory.availableBytes,
     load1: loadavg()[0] ?? 0,
-    cores: availableCores(),
+    cores: availableParallelism(),
   };
 }
 

@@ -1,14 +1,13 @@
 /**
- * Determines how many cores and how much memory this process may use. Control groups limit containers and
- * services, but `totalmem()` and `freemem()` ignore them, and so does `availableParallelism()` in Node 20
- * (libuv respects them since 1.49).
+ * Determines how much memory this process may use. Control groups limit containers and services, but `totalmem()` and
+ * `freemem()` ignore them.
  *
  * A group's limits are in files, and the limits of its ancestors apply too: see cgroups(7), and the kernel's
- * admin-guide/cgroup-v2 for `cpu.max`, `memory.max` and `memory.high`. In cgroups version 1, each controller
+ * admin-guide/cgroup-v2 for `memory.max` and `memory.high`. In cgroups version 1, each controller
  * has its own tree.
  */
 import { readFileSync } from "node:fs";
-import { availableParallelism, freemem, totalmem } from "node:os";
+import { freemem, totalmem } from "node:os";
 import { dirname, join } from "node:path";
 
 /** The paths of the cgroup files. Tests substitute their own. */
@@ -25,32 +24,13 @@ export interface MemoryShare {
 
 const ownGroups: ControlGroups = { membership: "/proc/self/cgroup", root: "/sys/fs/cgroup" };
 
-/**
- * Returns the number of cores that this process may use; at least 1. Fractions are rounded down, as in Node.
- */
-export function availableCores(
-  groups: ControlGroups = ownGroups,
-  cores: number = availableParallelism(),
-): number {
-  const shares = groupFolders(groups, "cpu").map((folder) => {
-    const [quota, period] = folder.isUnified
-      ? numbersIn(join(folder.path, "cpu.max"))
-      : [
-          ...numbersIn(join(folder.path, "cpu.cfs_quota_us")),
-          ...numbersIn(join(folder.path, "cpu.cfs_period_us")),
-        ];
-    return quota !== undefined && period !== undefined && quota > 0 ? quota / period : cores;
-  });
-  return Math.max(1, Math.floor(Math.min(cores, ...shares)));
-}
-
 /** The memory of the machine, or the part of it that this process and those in its group may use together. */
 export function memoryShare(
   groups: ControlGroups = ownGroups,
   machine: MemoryShare = { bytes: totalmem(), availableBytes: freemem() },
 ): MemoryShare {
   let { bytes, availableBytes } = machine;
-  for (const { path, isUnified } of groupFolders(groups, "memory")) {
+  for (const { path, isUnified } of groupFolders(groups)) {
     const limit = memoryLimitOf(path, isUnified);
     const [used] = numbersIn(join(path, isUnified ? "memory.current" : "memory.usage_in_bytes"));
     // Version 1 represents "no limit" as a number larger than any machine's memory.
@@ -67,15 +47,15 @@ interface GroupFolder {
 }
 
 /** Returns the folders of this process's group and its ancestors. Inside a container, some may be missing. */
-function groupFolders({ membership, root }: ControlGroups, controller: string): GroupFolder[] {
+function groupFolders({ membership, root }: ControlGroups): GroupFolder[] {
   const memberships = textOf(membership)
     .split("\n")
     .map((line) => /^\d+:([^:]*):(\/.*)$/.exec(line));
   return memberships.flatMap((found) => {
     const [, controllers = "", group = "/"] = found ?? [];
     const isUnified = controllers === "";
-    if (found === null || (!isUnified && !controllers.split(",").includes(controller))) return [];
-    const top = isUnified ? root : join(root, controller);
+    if (found === null || (!isUnified && !controllers.split(",").includes("memory"))) return [];
+    const top = isUnified ? root : join(root, "memory");
     return [...selfAndParents(group)].map((each) => ({ path: join(top, each), isUnified }));
   });
 }
