@@ -2,17 +2,7 @@
  * The `fanfold` module as a bundled job sees it: everything for defining a job. The functions that run jobs
  * exist but throw, so that a file which both defines and runs a job can still be bundled.
  */
-import {
-  arrow as definedArrow,
-  delta as definedDelta,
-  jsonLines as definedJsonLines,
-  newRows as definedNewRows,
-  parquet as definedParquet,
-  defineSource as definedSource,
-  xlsx as definedXlsx,
-  FanfoldError,
-  forEngine,
-} from "@fanfold/job";
+import { checkEngine, FanfoldError } from "@fanfold/job";
 
 export {
   type CoordinatorConfig,
@@ -22,6 +12,8 @@ export {
   type WorkerConfig,
 } from "./config.js";
 export * from "./definitions.js";
+
+checkEngine(Reflect.get(globalThis, Symbol.for("fanfold.chains")));
 
 function refuse(name: string): never {
   throw new FanfoldError(
@@ -85,38 +77,7 @@ export const LocalCluster: { start(): never } = { start: () => refuse("LocalClus
 
 /** The process that loads a job provides the functions that begin a chain (`provideChains` in `planner`). */
 function begin(name: "from" | "repeat" | "value", given: readonly unknown[]): unknown {
-  const provided = Reflect.get(globalThis, Symbol.for("fanfold.chains"));
-  if (provided !== undefined) return provided[name](...given);
-  throw new FanfoldError("JOB_LOAD_FAILED", `${name}() needs Fanfold 0.6.0 or later on every worker.`);
-}
-
-/** Replaces the export of `definitions.ts`, because the process that loads a job may be older than this copy. */
-export function delta(...given: Parameters<typeof definedDelta>): unknown {
-  return forEngine(definedDelta(...given), Reflect.get(globalThis, Symbol.for("fanfold.chains")));
-}
-
-export function jsonLines(...given: Parameters<typeof definedJsonLines>): unknown {
-  return forEngine(definedJsonLines(...given), Reflect.get(globalThis, Symbol.for("fanfold.chains")));
-}
-
-export function arrow(...given: Parameters<typeof definedArrow>): unknown {
-  return forEngine(definedArrow(...given), Reflect.get(globalThis, Symbol.for("fanfold.chains")));
-}
-
-export function parquet(...given: Parameters<typeof definedParquet>): unknown {
-  return forEngine(definedParquet(...given), Reflect.get(globalThis, Symbol.for("fanfold.chains")));
-}
-
-export function defineSource(...given: Parameters<typeof definedSource>): unknown {
-  return forEngine(definedSource(...given), Reflect.get(globalThis, Symbol.for("fanfold.chains")));
-}
-
-export function newRows(...given: Parameters<typeof definedNewRows>): unknown {
-  return forEngine(definedNewRows(...given), Reflect.get(globalThis, Symbol.for("fanfold.chains")));
-}
-
-export function xlsx(...given: Parameters<typeof definedXlsx>): unknown {
-  return forEngine(definedXlsx(...given), Reflect.get(globalThis, Symbol.for("fanfold.chains")));
+  return Reflect.get(globalThis, Symbol.for("fanfold.chains"))?.[name](...given) ?? refuse(name);
 }
 
 export function from(...given: readonly unknown[]): unknown {

@@ -1,11 +1,29 @@
 import { provideChains } from "@fanfold/dataflow";
-import { expect, it } from "vitest";
-import { delta } from "../src/job-entry.js";
+import { bundleFormat } from "@fanfold/job";
+import { afterEach, expect, it } from "vitest";
 
-it("refuses a sync in a process that announces no features, as 0.5.0 does, and allows it in this engine", () => {
-  const writer = (): unknown => Object(delta({ fields: { sku: "string" }, sync: "sku" } as never)).writer;
-  Reflect.deleteProperty(globalThis, Symbol.for("fanfold.chains"));
-  expect(writer).toThrow(expect.objectContaining({ code: "JOB_INVALID" }));
+const engine = Symbol.for("fanfold.chains");
+let loads = 0;
+const load = (): Promise<unknown> => import(`${new URL("../dist/bundle/job-entry.js", import.meta.url)}?${loads++}`);
+
+afterEach(provideChains);
+
+it.each([{ features: [] }, { bundleFormat: bundleFormat - 1 }])(
+  "a bundle says what to install if the engine announces %j",
+  async (older) => {
+    Reflect.set(globalThis, engine, older);
+    await expect(load()).rejects.toMatchObject({
+      code: "JOB_LOAD_FAILED",
+      message: expect.stringContaining("Install the project's version"),
+    });
+  },
+);
+
+it("a bundle loads in this engine, in a newer one, and without any", async () => {
   provideChains();
-  expect(writer()).toMatchObject({ table: { upsert: { mode: "sync" } } });
+  await load();
+  Reflect.set(globalThis, engine, { bundleFormat: bundleFormat + 1 });
+  await load();
+  Reflect.deleteProperty(globalThis, engine);
+  await expect(load()).resolves.toHaveProperty("defineConfig");
 });

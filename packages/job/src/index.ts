@@ -97,7 +97,7 @@ export {
   reducersMax,
   type TaskContext,
 } from "./definition.js";
-export { engineFeatures, forEngine } from "./engine-features.js";
+export { bundleFormat, checkEngine } from "./bundle-format.js";
 export { chainOf, describeThrown, missingModuleAdvice } from "./errors/describe-thrown.js";
 export { clearlyLacks, type DiskNeed, diskAdvice, sizeText } from "./errors/disk-advice.js";
 export {
@@ -120,7 +120,6 @@ export {
 export {
   type AnyOptionNames,
   checkOptions,
-  namesKnownTo,
   nearestName,
   type OptionNames,
   shownOption,
@@ -217,7 +216,6 @@ export {
   mergeOptionsProblem,
   syncOfNewFilesProblem,
   tiedChangesProblem,
-  withoutUnusable,
 } from "./formats/merge-options.js";
 export { type MessageBatch, type MessageFormat, recordPlace } from "./formats/messages.js";
 export { type Moment, type OnCut, secondsOfZone, timeOf } from "./formats/moment.js";
@@ -479,13 +477,11 @@ export { hashOf, hashOfText, mixBits, wholeHasher } from "./values/value-hash.js
 export { visibleText } from "./values/visible-text.js";
 export { adviceCodes, doubtCodes, type WarningCode } from "./warning-codes.js";
 export {
-  type StoredWarning,
   textsOf,
   type Warn,
   type Warning,
   WarningList,
   warningLine,
-  warningOf,
   warningsIn,
   withCode,
   withPrefix,
@@ -498,3 +494,6 @@ export {
   refusalOf,
   type WarningOptions,
 } from "./warning-policy.js";
+export { serveStoredBundles } from "./upgrade-bundles.js";
+export { skippedFor } from "./upgrade-sinks.js";
+export { type StoredWarning, warningOf } from "./upgrade-warnings.js";

@@ -1,6 +1,6 @@
 /**
  * Collects warnings from code that has no task context: aggregators, readers and writers. The state is global, because a
- * job's bundle has its own copy of this module, which may be of another release.
+ * job's bundle has its own copy of this module.
  */
 import { type Warn, type Warning, WarningList, warningLine } from "./warning-list.js";
 
@@ -23,24 +23,18 @@ export interface FileColumns {
 
 type Collector = Warn & { onColumns?: ((file: FileColumns) => void) | undefined };
 
-interface Pending {
-  /** Releases before 0.8.0 have only these two fields: the texts by topic, and the number of collectors. */
-  readonly texts: Map<string, string>;
-  attempts: number;
+export interface Pending {
   /** The last one gets the warnings. */
   collectors?: Collector[];
   /** Returns the state of the current run, if runs overlap in this process. */
   ofRun?: () => Pending | undefined;
 }
 
-/** The limits of those releases. */
-const earlierMax = { texts: 50, chars: 2_000 } as const;
-
 const holder = globalThis as { [name: symbol]: Pending | undefined; console?: { warn(text: string): void } };
 const name = Symbol.for("fanfold.warnings");
 
-function ofProcess(): Pending {
-  holder[name] ??= { texts: new Map(), attempts: 0 };
+export function ofProcess(): Pending {
+  holder[name] ??= {};
   return holder[name];
 }
 
@@ -54,8 +48,7 @@ const ofRuns = new WeakMap<object, Pending>();
 export function separateWarnings(runOf: () => object | undefined): void {
   ofProcess().ofRun = () => {
     const run = runOf();
-    if (run !== undefined && !ofRuns.has(run)) ofRuns.set(run, { texts: new Map(), attempts: 0 });
-    return run && ofRuns.get(run);
+    return run && ofRuns.getOrInsert(run, {});
   };
 }
 
@@ -66,11 +59,9 @@ export function isInScript(): boolean {
 
 /** Adds a warning to the running attempt, or prints it if there is none. */
 export function warnJob(warning: Warning): void {
-  const [{ texts, attempts, collectors = [] }, { text, topic = text }] = [pending(), warning];
-  if (collectors.length > 0) collectors.at(-1)!(warning);
-  else if (attempts === 0) holder["console"]?.warn(warningLine(warning));
-  else if (texts.size < earlierMax.texts && !texts.has(topic))
-    texts.set(topic, text.slice(0, earlierMax.chars));
+  const collect = pending().collectors?.at(-1);
+  if (collect !== undefined) collect(warning);
+  else holder["console"]?.warn(warningLine(warning));
 }
 
 /** Leaves it to the running attempt to judge a file's columns with those of all other files. Returns false if there is none. */
@@ -97,13 +88,9 @@ export function collectWarnings(
   };
   collect.onColumns = onColumns;
   own.collectors = [...(own.collectors ?? []), collect];
-  own.attempts += 1;
   return () => {
     if (!own.collectors!.includes(collect)) return [];
     own.collectors = own.collectors!.filter((each) => each !== collect);
-    own.attempts -= 1;
-    for (const [topic, text] of own.texts) collect({ code: "UNCLASSIFIED", text, topic });
-    own.texts.clear();
     return list.stored;
   };
 }

@@ -7,7 +7,9 @@ import type { MergeCounts } from "./formats/merge-options.js";
 import type { SkippedInput } from "./formats/skipped-input.js";
 import type { MarkStep } from "./marks.js";
 import type { WarningCode } from "./warning-codes.js";
-import { type Warn, warningOf } from "./warning-list.js";
+import type { Warn } from "./warning-list.js";
+import { warningOf } from "./upgrade-warnings.js";
+import { upgradeExtension } from "./upgrade-sinks.js";
 
 /** Identifies the commit that a step belongs to. It is the same when a step is repeated, and unique to the job. */
 export interface SinkTransaction {
@@ -50,7 +52,7 @@ export interface TransactionalSink<V = unknown> {
 /** The key of a built-in sink's `SinkExtension`. It is registered, because a job's bundle has its own copy of this module. */
 export const sinkExtension: unique symbol = Symbol.for("fanfold.sink");
 
-/** The sink and the engine may be of different releases, and 0.7.0 passes only the text. */
+/** Stored bundles call it, so its parameters are fixed. */
 export type SinkWarn = (text: string, code?: WarningCode) => void;
 
 export function sinkWarner(warn: Warn): SinkWarn {
@@ -69,7 +71,7 @@ export interface LoadingTransaction extends SinkTransaction {
   readonly timeUnits?: ReadonlyMap<string, ExactTimeType> | undefined;
   /** Whether the plan gives an order to the rows that are equal in these fields. */
   readonly isOrderedWithin?: ((fields: readonly string[]) => boolean) | undefined;
-  /** Adds a warning to the job. Commands and workers before 0.7.0 do not provide it. */
+  /** Adds a warning to the job. A copy of a custom sink's transaction lacks it. */
   readonly warn?: SinkWarn;
 }
 
@@ -122,11 +124,11 @@ export interface SinkExtension {
   readonly isKeyed?: boolean;
   /** Set if the table keeps only the rows of the job. */
   readonly replacesAll?: boolean;
-  /** Set if the sink honours `once` and `partition`. Those of earlier releases ignore them. */
+  /** Set if the sink honours `once` and `partition`. */
   readonly knowsRuns?: true;
   /** Set if the rows commit in several transactions, so that no key can commit with them. */
   readonly commitsInBatches?: boolean;
-  /** Set if a sync deletes nothing after a skipped record by default. In stored code of 0.10.0, only a skipped file has that effect. */
+  /** Set if a sync deletes nothing after a skipped record by default. See `skippedFor`. */
   readonly keepsSkipped?: true;
   /** Runs in place of `check`. @throws also if the job loads new files, and the sink could not take each exactly once */
   open(transaction: LoadingTransaction, loadsFiles: boolean): Promise<SinkState>;
@@ -148,5 +150,6 @@ export function withHiddenFields(
 }
 
 export function extensionOf(sink: object | undefined): SinkExtension | undefined {
-  return sink && Reflect.get(sink, sinkExtension);
+  const extension: SinkExtension | undefined = sink && Reflect.get(sink, sinkExtension);
+  return extension && upgradeExtension(extension);
 }

@@ -164,8 +164,8 @@ export const doubtCodes: Readonly<Record<DoubtCode, Explanation>> = {
     "Follow the message, or write the whole output again.",
   ],
   UNCLASSIFIED: [
-    "The warning comes from a job's code or a worker of Fanfold 0.7.0 or earlier, which has no codes.",
-    "Upgrade it, and submit the job again.",
+    "The warning comes from a stored job or schedule that was submitted before warnings had codes.",
+    "Submit it again.",
   ],
 };
 

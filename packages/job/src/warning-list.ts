@@ -1,5 +1,6 @@
 /** Warnings as values, and the list that tasks, runs and jobs keep of them. */
 import { hideQueries } from "./errors/without-query.js";
+import { type StoredWarning, warningOf } from "./upgrade-warnings.js";
 import type { WarningCode } from "./warning-codes.js";
 
 export interface Warning {
@@ -10,16 +11,6 @@ export interface Warning {
 }
 
 export type Warn = (warning: Warning) => void;
-
-/** A warning in a message, a log or a cache. Releases before 0.8.0 stored it without a code, or as a text. */
-export type StoredWarning =
-  string | { readonly code?: string | undefined; readonly text: string; readonly topic?: string | undefined };
-
-export function warningOf(stored: StoredWarning): Warning {
-  if (typeof stored === "string") return { code: "UNCLASSIFIED", text: stored };
-  // A bundle may have a later release, with further codes.
-  return { ...stored, code: (stored.code ?? "UNCLASSIFIED") as WarningCode };
-}
 
 export function withCode(code: WarningCode, texts: readonly string[]): Warning[] {
   return texts.map((text) => ({ code, text }));

@@ -62,7 +62,7 @@ async function bindingOf(
 ): Promise<ChainBinding | undefined> {
   const text = new TextDecoder().decode(bundle.code);
   // Other jobs are not loaded here, because their top level would run once more. A CommonJS job has all of Fanfold's exports.
-  if (!text.includes("fanfold.chains") || !/(?<![A-Z]\w*\.)\bfrom\d*\s*[(),:}]/.test(bundleParts(text).users))
+  if (!/\bbegin\d*\("from"/.test(text) || !/(?<![A-Z]\w*\.)\bfrom\d*\s*[(),:}]/.test(bundleParts(text).users))
     return undefined;
   const { chains, exported } = await withMappedStacks(() => chainsOf(bundle, params, place));
   if (chains === undefined) return undefined;

@@ -47,16 +47,11 @@ export function identityOf(
     throw usage(
       `A key, partition or period cannot be used with newFiles(), which already loads each file once.`,
     );
-  const old = Object.entries(code.sinks).find(
-    ([, sink]) => extensionOf(sink) && !extensionOf(sink)!.knowsRuns,
-  );
-  if (old !== undefined)
-    throw usage(`${flag} needs Fanfold 0.10.0 or later in the project that has the sink ${old[0]}.`);
   for (const [name, sink] of Object.entries(code.sinks))
     for (const option of ["once", "partition"] as const)
-      if (given[option] !== undefined && extensionOf(sink) === undefined && !sink.honors?.includes(option))
+      if (given[option] !== undefined && !extensionOf(sink)?.knowsRuns && !sink.honors?.includes(option))
         throw usage(
-          `The sink${name === "part" ? "" : ` of the output ${name}`} does not say that it acts on ${option}, so it could take rows twice. Make it use transaction.${option}, and give it honors: ["${option}"].`,
+          `The sink${name === "part" ? "" : ` of the output ${name}`} does not say that it acts on ${option}, so it could take rows twice. Make it use transaction.${option}, and give it honors: ["${option}"]. For a built-in sink, upgrade Fanfold in the job's project.`,
         );
   return {
     ...limit,

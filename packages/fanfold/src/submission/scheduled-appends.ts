@@ -8,7 +8,8 @@ import { identityOf } from "./run-identity.js";
 
 /** Marks an appending schedule with an empty key, if all its outputs can take one. The leader fills it in for each run. */
 export function withKey(spec: JobSpec, code: Compiled): JobSpec {
-  if (!appends(spec) || !Object.values(code.sinks).every(takesKey)) return spec;
+  // `identityOf` judges custom sinks.
+  if (!appends(spec) || Object.values(code.sinks).some((sink) => extensionOf(sink)?.commitsInBatches)) return spec;
   try {
     const { once } = identityOf(code, { ...spec.options, once: spec.name });
     return { ...spec, options: { ...spec.options, once: { ...once!, key: "" } } };
@@ -17,14 +18,6 @@ export function withKey(spec: JobSpec, code: Compiled): JobSpec {
     if (FanfoldError.from(error).code === "USAGE") return spec;
     throw error;
   }
-}
-
-/** `identityOf` judges custom sinks. */
-function takesKey(sink: object): boolean {
-  const extension = extensionOf(sink);
-  if (extension === undefined) return true;
-  // A sink of 0.10.0 shows its batches only by `flow`.
-  return !extension.commitsInBatches && extension.flow === undefined;
 }
 
 /** Whether each run adds rows. A key does not change that, because each run has its own. */

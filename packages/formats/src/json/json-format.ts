@@ -20,7 +20,7 @@ import { jsonFieldParser, jsonLineBatch, rounded } from "./json-lines.js";
 import { JsonLinesSink } from "./json-sink.js";
 import { lateParser } from "./late-lines.js";
 import { type Picking, pickingParser } from "./picked-values.js";
-import { unguessedFieldFinder } from "./unguessed-field.js";
+import { unguessedFieldFinder } from "./upgrade-guesses.js";
 
 type JsonSpec = ReaderOf<"jsonLines">;
 
@@ -55,16 +55,7 @@ function recordsOf({ fields, longNumbers, guessed }: JsonSpec, session: ReadSess
   if (fields !== undefined && guessed?.sampled !== undefined)
     return lineRecords(guessedParser({ fields, guessed, rounds }, session), session);
   if (fields !== undefined) {
-    // Steps that read only some flat fields cannot miss others.
-    const isWhole =
-      session.reads === undefined ||
-      fields.some(({ name, nested }) => nested && session.reads!.includes(name));
-    // The names include the partition columns.
-    const known = [
-      ...(guessed?.names ?? []).map((name) => [name, {}] as const),
-      ...fields.map((field) => [field.name, field] as const),
-    ];
-    const findOther = guessed !== undefined && isWhole ? unguessedFieldFinder(known) : undefined;
+    const findOther = guessed && unguessedFieldFinder(fields, guessed, session.reads);
     return lineRecords(jsonFieldParser(fields, session, { rounds, findOther }), session);
   }
   let project = rounds ? (value: unknown): unknown => rounded(value) : undefined;

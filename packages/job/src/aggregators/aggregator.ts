@@ -50,9 +50,9 @@ export interface AggregatorRoom {
   numbers(): { add(value: number): void; atRanks(ranks: readonly number[]): readonly number[] };
   /**
    * Returns a table of counts that spills to disk. `totals` gives at least the values that were added since its last call, and may
-   * be called once per `finish`. The engines of releases before 0.8.0 lack it.
+   * be called once per `finish`.
    */
-  counts?(): { add(value: unknown, count: number): void; totals(): Iterable<readonly [unknown, number]> };
+  counts(): { add(value: unknown, count: number): void; totals(): Iterable<readonly [unknown, number]> };
 }
 
 /** A summary of many numbers, which is enough for `sum`, `count`, `mean`, `min` and `max`. */

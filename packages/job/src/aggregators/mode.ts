@@ -20,13 +20,13 @@ class Counts {
   /** The values that came when `#held` was full. In a task that only passes them on, a list is far cheaper than a table. */
   readonly #listed: Listed = [];
   readonly #room: AggregatorRoom | undefined;
-  #stored: ReturnType<NonNullable<AggregatorRoom["counts"]>> | undefined;
+  #stored: ReturnType<AggregatorRoom["counts"]> | undefined;
   /** Counts only grow, so the leader so far spares a running mode a search for each row. */
   #leader: unknown;
   #most = 0;
 
   constructor(room: AggregatorRoom | undefined) {
-    this.#room = room?.counts && room;
+    this.#room = room;
   }
 
   add(value: unknown, count: number, most: number = this.#room ? heldMax.withRoom : heldMax.without): this {
@@ -38,7 +38,7 @@ class Counts {
       this.#consider(entry);
     } else if (this.#room === undefined) this.#listed.push(copyOf(value), count);
     else {
-      this.#stored ??= this.#room.counts!();
+      this.#stored ??= this.#room.counts();
       this.#stored.add(value, count);
     }
     return this;

@@ -207,7 +207,6 @@ function upsertOf(options: GivenOptions, fields: readonly ColumnSpec[]): UpsertS
     ...((mode === "update" || mode === "sync") && { mode }),
     ...(within.length > 0 && { within }),
     ...(maxDeleted !== undefined && { maxDeleted }),
-    // It is spelled out for commands and workers of 0.10.0, whose default is false.
     ...(mode === "sync" && { keepIfSkipped: options.keepIfSkipped ?? true }),
     ...(options.wholeGroups && { wholeGroups: true }),
     ...(options.eraseMissing && { eraseMissing: true }),

@@ -199,7 +199,7 @@ export function loggedReader(reader: InputSpec): InputSpec {
     return { kind, name, ...(archives && { archives }), ...(newFiles && { newFiles }) };
   }
   if (kind === "source") return { kind, name: reader.name, ...(reader.newRows && { newRows: {} }) };
-  // Tasks get the details of a guess from the bundle. Specs that 0.6.0 stored have no trace of it.
+  // Tasks get the details of a guess from the bundle. The digests of stored plans fix what is left of it here.
   const { guessed, ...logged } = reader;
   return guessed?.given === undefined ? logged : { ...logged, guessed: { names: [], given: {} } };
 }
@@ -306,7 +306,7 @@ interface InFolders {
   readonly guessed?: GuessedSpec;
 }
 
-/** A guess is a minimum: the reader's `fields` also allow fractions and missing values. Jobs that 0.6.0 stored have only `names`. */
+/** A guess is a minimum: the reader's `fields` also allow fractions and missing values. */
 export interface GuessedSpec {
   /** All fields, including partition columns. Empty if the records have no declared fields. */
   readonly names: readonly string[];
@@ -371,11 +371,11 @@ export interface UpsertSpec {
   readonly mode?: "update" | "sync";
   readonly within?: readonly string[];
   readonly maxDeleted?: number;
-  /** Absent in stored jobs of 0.10.0 and earlier, and then true. */
+  /** Default: true. */
   readonly keepIfSkipped?: boolean;
   readonly eraseMissing?: true;
   readonly key: readonly string[];
-  /** A single column is a string, as workers of 0.10.0 expect. */
+  /** A single column is a string, which the digests of stored plans fix. */
   readonly newer?: string | readonly string[];
   readonly wholeGroups?: true;
   readonly deleteIf?: string;

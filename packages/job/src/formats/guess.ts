@@ -57,11 +57,11 @@ export function guess(options: GuessOptions = {}): Guess {
     );
   if (typeof (given.fields ?? {}) !== "object" || Array.isArray(given.fields))
     throw formatInvalid('guess: fields must map names to types, as in { zip: "string" }');
-  // Whatever takes a reader asks for this property, and so does the from() of an older engine.
+  // Whatever takes a reader asks for this property.
   return Object.defineProperty({ guess: given, ...warnings }, "reader", {
     get(): never {
       throw formatInvalid(
-        'guess() works only as the second argument of from(), in Fanfold 0.7.0 or later. Elsewhere, use the reader that "fanfold schema" prints.',
+        'guess() works only as the second argument of from(). Elsewhere, use the reader that "fanfold schema" prints.',
       );
     },
   });

@@ -1,4 +1,3 @@
-import { forEngine } from "../engine-features.js";
 import { type OptionNames, warned } from "../errors/option-names.js";
 import type { Reader, Writer } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
@@ -81,7 +80,5 @@ export function iceberg(
     ...(name && { paths: [`${catalogScheme}${name}`] }),
     ...warnings,
   };
-  // An older command would write a Delta table. Outside a job's bundle there may be no engine, and this copy runs the chain.
-  const engine = Reflect.get(globalThis, Symbol.for("fanfold.chains"));
-  return engine === undefined ? table : forEngine(table, engine);
+  return table;
 }

@@ -3,6 +3,7 @@
  * properties that are not enumerable, and a `toJSON()` that follows the steps. It has no other methods.
  */
 import { isInScript, warnJob } from "../job-warnings.js";
+import { prototypeInJobs } from "../upgrade-bundles.js";
 import { type Fields, hasFields, hasToJson, isBuiltInValue, isObject } from "./built-in-values.js";
 import { gettersOfClass, hiddenStateOf } from "./hidden-state.js";
 import { JsonEdits } from "./json-edits.js";
@@ -13,8 +14,6 @@ type Origin = InstanceParts & { readonly edits?: JsonEdits | undefined };
 
 /** The symbol is global, because a job's bundle has its own copy of this module. */
 export const instanceOrigin: unique symbol = Symbol.for("fanfold.instance");
-/** The bundles of 0.7.0 take an object without a prototype of its own for a plain one, and would lose its `toJSON()`. */
-const prototypeInJobs = {};
 const field = { writable: true, enumerable: true, configurable: true };
 
 const isField = (row: object, name: string): boolean => Object.prototype.propertyIsEnumerable.call(row, name);

@@ -2,7 +2,7 @@
 import {
   type AnyPipeline,
   checkPipeline,
-  engineFeatures,
+  bundleFormat,
   FanfoldError,
   hashOf,
   type InputSpec,
@@ -11,6 +11,7 @@ import {
   type ReaderSpec,
   type Readers,
   type StoredWarning,
+  serveStoredBundles,
   values,
   warningOf,
 } from "@fanfold/job";
@@ -24,10 +25,7 @@ export interface ChainBinding {
   readonly name: string;
   readonly params: unknown;
   readonly inputs: readonly BoundInput[];
-  /**
-   * Set for a schedule, whose runs may each have their own paths and `only`: the folder at which relative paths start.
-   * Schedules of 0.8.0 and earlier lack it.
-   */
+  /** Set if each run of a schedule may have its own paths and `only`: the folder at which relative paths start. */
   readonly base?: string;
 }
 
@@ -52,12 +50,12 @@ const starts = {
   from: (given: unknown, format: unknown) => chainFrom(refusing, given, format),
   value: (value: unknown) => new Chain({ type: "value", value }, refusing),
   repeat: chainLoop,
-  features: engineFeatures(),
+  bundleFormat,
 };
 
-/** Call it before a bundle is loaded. A bundle has no planner, so its `from()` is that of the process. It also learns the engine's features here. */
+/** Call it before a bundle is loaded. A bundle has no planner, so its `from()` is that of the process. It also checks `bundleFormat` here. */
 export function provideChains(): void {
-  Reflect.set(globalThis, Symbol.for("fanfold.chains"), starts);
+  Reflect.set(globalThis, Symbol.for("fanfold.chains"), serveStoredBundles(starts));
 }
 
 /** Returns undefined if the export is something else, such as a pipeline. */

@@ -20,6 +20,7 @@ import {
   type SinkTransaction,
   type SkippedInput,
   sinkWarner,
+  skippedFor,
   stepProgress,
   type TransactionalSink,
   type Warn,
@@ -241,9 +242,8 @@ export async function runSinkStep(
   const take = collectWarnings(step.warn);
   const warn = sinkWarner(warnJob);
   const timeUnits = code.pipeline && timeUnitsOf(code.pipeline, output);
-  const isOlder = extension !== undefined && !extension.keepsSkipped;
   const means = {
-    skipped: isOlder && skipped ? { records: 0, files: skipped.files || skipped.records } : skipped,
+    skipped: skippedFor(extension, skipped),
     warn,
     isOrderedWithin: code.pipeline && orderTestOf(code.pipeline, output),
     ...sourcesOf(code),
