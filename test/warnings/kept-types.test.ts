@@ -120,12 +120,9 @@ describe("the option types", () => {
     expect(await from(path).toArray()).toEqual([{ id: 1n, name: "a" }]);
   });
 
-  it.each([
-    [{ types: { Day: "date" } }, 'Did you mean "day"'],
-    [{ types: { day: "date" }, fields: { shop: "string" } }, "types is ignored"],
-    [{ types: { day: "day" } }, "types is ignored"],
-  ])("gets a warning for %j", async (options, text) => {
-    expect((await saved(sales(), parquet(options as Any))).warnings).toEqual([expect.stringContaining(text)]);
+  it("gets a warning for a column that the rows lack", async () => {
+    const { warnings } = await saved(sales(), parquet({ types: { Day: "date" } }));
+    expect(warnings).toEqual([expect.stringContaining('Did you mean "day"')]);
   });
 });
 

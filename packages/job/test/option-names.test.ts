@@ -3,6 +3,8 @@ import {
   type AnyJob,
   checkOptions,
   csv,
+  delta,
+  parquet,
   defineJob,
   FanfoldError,
   fixedRecords,
@@ -131,12 +133,26 @@ describe("a job's parts", () => {
     expect(refusalOf(() => plainly(csv, { multiline: "no" }))).toContain("multiline must be true or false");
   });
 
+  it.each([
+    [csv, { header: false }, "give the names"],
+    [csv, { dateFormat: "dd/MM" }, "has no year"],
+    [tsv, { compression: "zip" }, 'tsv: compression must be "gzip" or "zstd"'],
+    [jsonLines, { bigints: "text" }, "bigints must be"],
+    [parquet, { compression: "gzip" }, "compression must be"],
+    [parquet, { types: { day: "date" }, fields: { shop: "string" } }, "types cannot be used with fields"],
+    [delta, { fields: { id: "int32" }, maxDelete: 1 }, "did you mean"],
+    [delta, { fields: { id: "int32" }, upsert: "id", within: "id" }, "need sync"],
+    [delta, { fields: { id: "int32" }, keepIfSkipped: true }, "needs sync"],
+    [delta, { fields: { id: "int32" }, vacuum: 7 }, "with a unit"],
+  ])("refuse an option that cannot apply: %#", (format, options, text) => {
+    expect(refusalOf(() => plainly(format, options))).toContain(text);
+  });
+
   it("keep what is to be told of options that mean nothing, and nothing else", () => {
     expect(plainly(csv, { skipEmptyLines: true }).warnings).toEqual([
       'csv: "skipEmptyLines" is not an option, and is ignored.',
     ]);
     expect(plainly(tsv, { header: true }).warnings).toHaveLength(1);
-    expect(plainly(csv, { header: false }).warnings).toEqual([expect.stringContaining("first row")]);
     for (const part of [csv(), tsv(), textLines(), jsonLines(), rangePartitioner()])
       expect(part).not.toHaveProperty("warnings");
   });

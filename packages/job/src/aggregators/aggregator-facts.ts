@@ -15,7 +15,7 @@ export interface AggregatorFacts {
    * no warning if all values are missing. `other`: neither, as in `min`, whose result it is if there is no other.
    */
   readonly missing: "skipped" | "kept" | "other";
-  /** The consequence of a field that no row has. It is a warning only where earlier releases accepted that. */
+  /** The consequence of a field that no row has. */
   readonly noField: "error" | "warning";
   /**
    * `numbers`: a part of a `NumberSummary`, which the kernels must implement. `fixed`: it has a fixed size,

@@ -228,7 +228,6 @@ function counter(where: ((value: never) => boolean) | undefined): Aggregator<nev
   return {
     ...counting,
     kind: "count",
-    // Only warn about a string argument, because earlier releases ignored it.
     ...(typeof where === "string" && {
       warnings: [
         `count(${JSON.stringify(where)}) counts all values, including those where that field is missing. Pass a condition instead, as in count((row) => row.price != null).`,

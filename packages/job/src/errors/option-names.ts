@@ -38,19 +38,6 @@ export function checkOptions(
   });
 }
 
-/**
- * Returns the names without the `later` ones, unless one of those is given. Releases ignored a property that merely resembles
- * a later option, so it must not count as a misspelling in a program that could be as old.
- */
-export function namesKnownTo(
-  given: unknown,
-  names: AnyOptionNames,
-  later: readonly string[],
-): AnyOptionNames {
-  if (later.some((name) => Object(given)[name] !== undefined)) return names;
-  return Object.fromEntries(Object.entries(names).filter(([name]) => !later.includes(name)));
-}
-
 /** A part of a job, such as a reader, that may have been given options without effect. */
 export interface Warned {
   /** The warnings, which are shown once when the job is submitted. */

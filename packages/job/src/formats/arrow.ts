@@ -2,7 +2,7 @@ import { type OptionNames, warned } from "../errors/option-names.js";
 import type { ArrowSpec, Reader, Writer } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
 import { type ColumnRecord, columnSpecs, type NestedColumns } from "./schema.js";
-import { ignoredTypes, writtenTypes } from "./written-types.js";
+import { writtenTypes } from "./written-types.js";
 
 /** The options for writing Arrow files. Reading needs none, because the format and compression are detected. */
 export interface ArrowOptions {
@@ -48,7 +48,7 @@ export function arrow<const F extends NestedColumns>(
 export function arrow(options: ArrowOptions & { readonly types: NestedColumns }): Writer;
 export function arrow<T = Readonly<Record<string, unknown>>>(options?: ArrowOptions): Reader<T> & Writer;
 export function arrow(options: AnyArrowOptions = {}): Reader<unknown> & Writer {
-  const warnings = warned("arrow", options, arrowOptions, ignoredTypes("arrow", options));
+  const warnings = warned("arrow", options, arrowOptions);
   const { fields, compression = "none", stream = false } = options;
   if (!["none", "lz4", "zstd"].includes(compression))
     throw formatInvalid('arrow: compression must be "none", "lz4" or "zstd"');

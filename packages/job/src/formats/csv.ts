@@ -1,5 +1,5 @@
 import { type OptionNames, warned } from "../errors/option-names.js";
-import { type CompressionOption, compressionPart, compressionWarnings } from "./compression.js";
+import { type CompressionOption, compressionPart } from "./compression.js";
 import type { CsvReaderSpec, CsvWriterSpec } from "./csv-spec.js";
 import { type DateColumns, type DateOptions, datedFields } from "./date-format.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
@@ -94,17 +94,6 @@ export interface CsvOptions extends TextOptions, DateOptions, CompressionOption 
   readonly spreadsheet?: boolean;
 }
 
-/**
- * Validates the `header` option. `false` is not in its type, but released versions accept it from plain
- * JavaScript.
- */
-function headerOf(given: unknown): boolean | readonly string[] {
-  if (typeof given === "boolean" || Array.isArray(given)) return given;
-  throw formatInvalid("csv: header must be an array of the columns' names, or true");
-}
-
-const headerless =
-  'csv: header: false reads the names from the first row, as true does. For files without such a row, give the names: header: ["a", "b"].';
 const nullless = "csv: nulls is for declared fields, and has no effect without fields.";
 
 export const csvOptions: OptionNames<CsvOptions & FieldOptions<FlatFields>> = {
@@ -154,37 +143,31 @@ export function csv<const F extends FlatFields>(
 export function csv<T extends CsvRow = CsvRow>(options?: CsvOptions): Reader<T> & Writer;
 export function csv(options: CsvOptions & Partial<FieldOptions<FlatFields>> = {}): Reader<unknown> & Writer {
   checkValues(options);
-  const header = headerOf(options.header ?? true);
-  const odd = [
-    ...(header === false ? [headerless] : []),
-    ...(options.nulls !== undefined && options.fields === undefined ? [nullless] : []),
-    ...compressionWarnings("csv", options),
-  ];
+  const odd = options.nulls !== undefined && options.fields === undefined ? [nullless] : [];
   const dated = datedFields(
     "csv",
     options.fields === undefined ? undefined : fieldSpecs("csv", options.fields),
     options,
   );
-  const warnings = warned("csv", options, csvOptions, [...odd, ...dated.warnings]);
+  const warnings = warned("csv", options, csvOptions, odd);
   return {
-    reader: readerOf(options, header, dated.fields),
-    writer: { ...writerOf(options, dated.dates), ...compressionPart(options) },
+    reader: readerOf(options, dated.fields),
+    writer: { ...writerOf(options, dated.dates), ...compressionPart("csv", options) },
     ...warnings,
   };
 }
 
 function readerOf(
   options: CsvOptions,
-  header: boolean | readonly string[],
   fields: readonly FieldSpec[] | undefined,
 ): CsvReaderSpec & TextDecoding {
-  const { delimiter, skip, comment, fill, decimal, nulls, multiline } = options;
+  const { header, delimiter, skip, comment, fill, decimal, nulls, multiline } = options;
   const { strict, unquotedEscapes, emptyRows, repeatedHeaders, currency, longNumbers } = options;
   const rows = { skip, comment, fill, strict, emptyRows, repeatedHeaders };
   const cells = { decimal, nulls, currency, longNumbers, unquotedEscapes, ...quotingOf(options) };
   const told = { delimiter, ...rows, ...cells, fields };
   const isMultiline = multiline ?? true;
-  return { kind: "csv", header, isMultiline, ...decodingOf("csv", options), ...withoutUndefined(told) };
+  return { kind: "csv", header: header ?? true, isMultiline, ...decodingOf("csv", options), ...withoutUndefined(told) };
 }
 
 function writerOf(options: CsvOptions, dates: DateColumns | undefined): CsvWriterSpec {
@@ -209,7 +192,11 @@ function checkValues(options: CsvOptions): void {
   const { delimiter = ",", quote = '"', skip = 0, comment = "#", decimal = ".", nulls = [] } = options;
   const { multiline = true, fill = true, spreadsheet = false, escape: escaping = '"' } = options;
   const rules: readonly (readonly [isRight: boolean, rule: string])[] = [
-    // Released versions accept a longer delimiter for writing.
+    [
+      (options.header ?? true) === true || Array.isArray(options.header),
+      'header must be an array of the columns\' names, or true. For files without a header, give the names: header: ["a", "b"]',
+    ],
+    // The reader checks the length, because the writer can use any.
     [typeof delimiter === "string" && delimiter !== "", "delimiter must be one character"],
     [
       quote === false || (/^[^\r\n]$/.test(quote) && options.quote !== delimiter),

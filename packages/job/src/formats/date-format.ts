@@ -140,7 +140,6 @@ export interface DatedFields {
   readonly fields: readonly FieldSpec[] | undefined;
   /** Absent unless the job mentions dates, because a writer's spec is part of the digest of stored plans. */
   readonly dates: DateColumns | undefined;
-  readonly warnings: readonly string[];
 }
 
 function isTime(type: string): type is "date" | "timestamp" | ExactTimeType {
@@ -166,12 +165,7 @@ export function datedFields(
     (fields !== undefined && others.length > 0
       ? `names "${others[0]}", which is not declared as "date" or "timestamp"`
       : undefined);
-  if (problem !== undefined) {
-    const message = `${owner}: dateFormat ${problem}`;
-    if (declared.length > 0) throw formatInvalid(message);
-    // Released versions ignore a property of this name, and their jobs must keep working.
-    return { fields, dates: undefined, warnings: [`${message}. It is ignored.`] };
-  }
+  if (problem !== undefined) throw formatInvalid(`${owner}: dateFormat ${problem}`);
   const nestings = (fields ?? []).flatMap(({ name, nested }) => (nested ? { name, nested } : []));
   const columns = [...declared, ...decimals, ...nestings, ...others.map((name) => ({ name }))].map(
     (column) => ({
@@ -186,6 +180,5 @@ export function datedFields(
       isTime(field.type) ? { ...field, ...formatOf(field.name), ...sharing } : field,
     ),
     dates: columns.length === 0 && dateFormat === undefined ? undefined : { ...general, columns },
-    warnings: [],
   };
 }

@@ -1,7 +1,7 @@
 /** `defineFormat`: custom file formats, read and written by the user's functions. */
 
 import type { OptionNames } from "../errors/option-names.js";
-import { type CompressionOption, compressionPart, compressionWarnings } from "./compression.js";
+import { type CompressionOption, compressionPart } from "./compression.js";
 import type { FileBytes, Reader, Writer } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
 
@@ -61,14 +61,12 @@ export function defineFormat<T>(definition: FormatDefinition<T>): Partial<Reader
     if (each !== undefined && typeof each !== "function")
       throw formatInvalid("defineFormat: read and write must be functions");
   }
-  if (compressionWarnings("defineFormat", definition).length > 0)
-    throw formatInvalid('defineFormat: compression must be "gzip" or "zstd"');
   if (read === undefined && write === undefined)
     throw formatInvalid("defineFormat: define read, write, or both");
   return {
     ...(read === undefined ? {} : { reader: { kind: "own", name, read } }),
     ...(write === undefined
       ? {}
-      : { writer: { kind: "own", name, extension, head, tail, write, ...compressionPart(definition) } }),
+      : { writer: { kind: "own", name, extension, head, tail, write, ...compressionPart("defineFormat", definition) } }),
   };
 }

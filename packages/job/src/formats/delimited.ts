@@ -1,7 +1,7 @@
 /** Formats for delimited lines without quoting: `splitFields` and `tsv`. */
 
 import { type OptionNames, warned } from "../errors/option-names.js";
-import { type CompressionOption, compressionPart, compressionWarnings } from "./compression.js";
+import { type CompressionOption, compressionPart } from "./compression.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
 import type { Reader, Writer } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
@@ -72,6 +72,6 @@ export function tsv(): Writer;
 // The first overload lets `tsv` stand for a function with any parameters, as in `names.map(tsv)`.
 export function tsv(options?: CompressionOption): Writer;
 export function tsv(options: CompressionOption = {}): Writer {
-  const warnings = warned("tsv", options, { compression: [] }, compressionWarnings("tsv", Object(options)));
-  return { writer: { kind: "tsv", ...compressionPart(Object(options)) }, ...warnings };
+  const warnings = warned("tsv", options, { compression: [] });
+  return { writer: { kind: "tsv", ...compressionPart("tsv", Object(options)) }, ...warnings };
 }

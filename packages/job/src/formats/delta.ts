@@ -1,9 +1,9 @@
-import { namesKnownTo, type OptionNames, warned } from "../errors/option-names.js";
+import { type OptionNames, warned } from "../errors/option-names.js";
 import { msOfDuration } from "../values/duration.js";
 import type { Reader, TableKind, UpsertSpec, Writer } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
 import { checkFolderNames } from "./in-folders.js";
-import { mergeModeOf, mergeOptionsProblem, withoutUnusable } from "./merge-options.js";
+import { mergeModeOf, mergeOptionsProblem } from "./merge-options.js";
 import { withLeaves } from "./nested-values.js";
 import { type ColumnRecord, type ColumnSpec, columnSpecs, type NestedColumns, nestingOf } from "./schema.js";
 
@@ -60,7 +60,6 @@ export interface DeltaOptions<F extends NestedColumns> {
 
 type GivenOptions = Partial<DeltaOptions<NestedColumns>> & { readonly commitEvery?: unknown };
 
-const laterOptions = ["update", "sync", "within", "maxDeleted", "keepIfSkipped", "compact", "vacuum"];
 const deltaOptions: OptionNames<DeltaOptions<NestedColumns>> = {
   fields: ["columns", "schema"],
   version: ["versionAsOf"],
@@ -97,11 +96,12 @@ export function delta<T = Readonly<Record<string, unknown>>>(options?: {
   readonly version?: number | undefined;
   readonly timeZone?: string | undefined;
 }): Reader<T>;
-export function delta(given: GivenOptions = {}): Reader<unknown> & Writer {
-  const [options, ignored] = withoutUnusable("delta", given, problemsOf(given));
-  const problem = Object.values(problemsOf(options)).find((each) => each !== undefined);
-  if (problem !== undefined) throw formatInvalid(`delta: ${problem}`);
-  const warnings = warned("delta", options, namesKnownTo(options, deltaOptions, laterOptions), ignored);
+export function delta(options: GivenOptions = {}): Reader<unknown> & Writer {
+  const warnings = warned("delta", options, deltaOptions);
+  if (options.commitEvery !== undefined)
+    throw formatInvalid(
+      "delta: commitEvery is only for postgresSink(). A Delta table takes one commit, which blocks no other writer",
+    );
   const { version, timeZone, partitionBy: names = [] } = options;
   const fields = options.fields && columnSpecs("delta", options.fields);
   if (version !== undefined && !(Number.isSafeInteger(version) && version >= 0))
@@ -141,30 +141,10 @@ export function delta(given: GivenOptions = {}): Reader<unknown> & Writer {
   };
 }
 
-function problemsOf(options: GivenOptions): Readonly<Record<string, string | undefined>> {
-  const { compact, vacuum, commitEvery } = options;
-  const unless = (isValid: boolean, problem: string): string | undefined => (isValid ? undefined : problem);
-  const ofKey = (mode: string, key: unknown): string | undefined =>
-    unless(
-      (key ?? false) === false || typeof key === "string" || Array.isArray(key),
-      `${mode} must name each column of the key once, as in ["id"]`,
-    );
-  return {
-    update: ofKey("update", options.update),
-    sync: ofKey("sync", options.sync),
-    compact: unless(typeof (compact ?? false) === "boolean", "compact must be true or false"),
-    vacuum: unless(
-      vacuum === undefined || Number.isFinite(msOfDuration(vacuum)),
-      'vacuum must be the time to keep old versions, with a unit, such as "7d" or "12h"',
-    ),
-    commitEvery: unless(
-      commitEvery === undefined,
-      "commitEvery is only for postgresSink(). A Delta table takes one commit, which blocks no other writer",
-    ),
-  };
-}
-
 function upkeepOf({ compact, vacuum }: GivenOptions): Partial<TableKind> {
+  if (typeof (compact ?? false) !== "boolean") throw formatInvalid("delta: compact must be true or false");
+  if (vacuum !== undefined && !Number.isFinite(msOfDuration(vacuum)))
+    throw formatInvalid('delta: vacuum must be the time to keep old versions, with a unit, such as "7d" or "12h"');
   return {
     ...(compact && { compacts: true }),
     ...(vacuum !== undefined && { vacuumMs: msOfDuration(vacuum) }),
@@ -175,6 +155,7 @@ function upsertOf(options: GivenOptions, fields: readonly ColumnSpec[]): UpsertS
   const { newer, deleteIf, maxDeleted } = options;
   const [mode, problem] = [mergeModeOf(options), mergeOptionsProblem(options)];
   if (problem !== undefined) throw formatInvalid(`delta: ${problem}`);
+  if (mode !== "sync" && options.keepIfSkipped !== undefined) throw formatInvalid("delta: keepIfSkipped needs sync");
   if (mode === undefined && options.upsert === undefined) {
     if (newer === undefined && deleteIf === undefined) return undefined;
     throw formatInvalid('delta: newer and deleteIf need a key, as in upsert: ["id"]');

@@ -1,6 +1,6 @@
 /** Files within tar and zip archives. */
 import { type OptionNames, warned } from "../errors/option-names.js";
-import { type CompressionOption, compressionPart, compressionWarnings } from "./compression.js";
+import { type CompressionOption, compressionPart } from "./compression.js";
 import type { ArchiveSpec, Reader, Writer } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
 
@@ -64,11 +64,8 @@ export function inArchives(format: Reader<unknown>, given: InArchivesOptions = {
   };
   return {
     reader: { ...reader, archives },
-    ...(writer && { writer: { ...writer, archives: {}, ...compressionPart(given) } }),
-    ...warned("inArchives", given, archiveOptions, [
-      ...warnings,
-      ...compressionWarnings("inArchives", given),
-    ]),
+    ...(writer && { writer: { ...writer, archives: {}, ...compressionPart("inArchives", given) } }),
+    ...warned("inArchives", given, archiveOptions, warnings),
   };
 }
 

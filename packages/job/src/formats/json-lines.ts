@@ -1,5 +1,5 @@
-import { namesKnownTo, type OptionNames, warned } from "../errors/option-names.js";
-import { type CompressionOption, compressionPart, compressionWarnings } from "./compression.js";
+import { type OptionNames, warned } from "../errors/option-names.js";
+import { type CompressionOption, compressionPart } from "./compression.js";
 import { type DateOptions, datedFields } from "./date-format.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
 import type { Reader, ReaderSpec, Writer } from "./format.js";
@@ -55,19 +55,10 @@ export function jsonLines(
   options: Partial<FieldOptions<NestedFields>> & JsonLinesOptions = {},
 ): Reader<unknown> & Writer {
   const declared = options.fields === undefined ? undefined : jsonFieldSpecs("jsonLines", options.fields);
-  const { fields, dates, warnings: odd } = datedFields("jsonLines", declared, options);
-  const warnings = warned(
-    "jsonLines",
-    options,
-    namesKnownTo(options, { fields: [], ...jsonOptions, bigints: [] }, ["bigints"]),
-    [
-      ...odd,
-      ...(["string", "number"].includes(options.bigints ?? "string")
-        ? []
-        : ['jsonLines: bigints must be "string" or "number", and is ignored.']),
-      ...compressionWarnings("jsonLines", options),
-    ],
-  );
+  const { fields, dates } = datedFields("jsonLines", declared, options);
+  const warnings = warned("jsonLines", options, { fields: [], ...jsonOptions, bigints: [] });
+  if (!["string", "number"].includes(options.bigints ?? "string"))
+    throw formatInvalid('jsonLines: bigints must be "string" or "number"');
   const lines = options.lines === true ? { lines: true as const } : {};
   const { longNumbers = "exact" } = options;
   if (longNumbers !== "exact" && longNumbers !== "round")
@@ -85,7 +76,7 @@ export function jsonLines(
     reader,
     writer: {
       kind: "jsonLines",
-      ...compressionPart(options),
+      ...compressionPart("jsonLines", options),
       ...(dates === undefined ? {} : { dates }),
       ...(options.bigints === "number" && { bigints: "number" }),
     },

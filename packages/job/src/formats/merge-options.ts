@@ -40,32 +40,6 @@ export function mergeModeOf(options: Given): MergeMode | undefined {
   return modesOf(options)[0];
 }
 
-/**
- * Returns the options without those that 0.5.0 ignored and that cannot apply, and a warning for each. With `update` or `sync`,
- * the program is newer than that, so all stay and can be refused.
- *
- * @param problems why each of the owner's own options cannot apply, or `undefined` if it can
- */
-export function withoutUnusable<O extends Given>(
-  owner: string,
-  options: O,
-  problems: Readonly<Record<string, string | undefined>>,
-): readonly [usable: O, warnings: readonly string[]] {
-  if (modesOf(options).some((mode) => mode !== "upsert" && problems[mode] === undefined))
-    return [options, []];
-  const unusable = Object.entries<string | undefined>({
-    within: "within needs sync",
-    maxDeleted: "maxDeleted needs sync",
-    keepIfSkipped: "keepIfSkipped needs sync",
-    ...problems,
-  }).filter(([name, problem]) => problem !== undefined && options[name as keyof O] !== undefined);
-  if (unusable.length === 0) return [options, []];
-  return [
-    { ...options, ...Object.fromEntries(unusable.map(([name]) => [name, undefined])) },
-    unusable.map(([, problem]) => `${owner}: ${problem}. The option is ignored.`),
-  ];
-}
-
 /** Returns why these options cannot be used together, if they cannot. */
 export function mergeOptionsProblem(options: Given): string | undefined {
   const [mode, other] = modesOf(options);

@@ -1,7 +1,8 @@
 import { type OptionNames, warned } from "../errors/option-names.js";
 import type { ParquetSpec, Reader, Writer } from "./format.js";
 import { type ColumnRecord, columnSpecs, type NestedColumns } from "./schema.js";
-import { ignoredTypes, writtenTypes } from "./written-types.js";
+import { formatInvalid } from "./format-invalid.js";
+import { writtenTypes } from "./written-types.js";
 
 export interface ParquetOptions<F extends NestedColumns> {
   /** Reading: the columns to read; other columns are skipped. Writing: the columns of the file. */
@@ -44,10 +45,9 @@ export function parquet(options: { readonly types: NestedColumns; readonly compr
 export function parquet<T = Readonly<Record<string, unknown>>>(): Reader<T> & Writer;
 export function parquet(options: AnyOptions = {}): Reader<unknown> & Writer {
   const { fields, compression } = options;
-  // An unknown value is no error, because earlier releases ignored the option.
-  const isKnown = [undefined, "zstd", "snappy"].includes(compression);
-  const odd = isKnown ? [] : ['parquet: compression must be "zstd", so it is ignored.'];
-  const warnings = warned("parquet", options, parquetOptions, [...odd, ...ignoredTypes("parquet", options)]);
+  if (![undefined, "zstd", "snappy"].includes(compression))
+    throw formatInvalid('parquet: compression must be "zstd", or left out for Snappy');
+  const warnings = warned("parquet", options, parquetOptions);
   const spec: ParquetSpec =
     fields === undefined ? { kind: "parquet" } : { kind: "parquet", fields: columnSpecs("parquet", fields) };
   return {

@@ -2,7 +2,7 @@
 
 import { type OptionNames, warned } from "../errors/option-names.js";
 import { isOfBuiltIn } from "../values/realms.js";
-import { type CompressionOption, compressionPart, compressionWarnings } from "./compression.js";
+import { type CompressionOption, compressionPart } from "./compression.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
 import type { Reader, Writer } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
@@ -26,12 +26,11 @@ export interface WholeFile {
 export function textLines(options: TextOptions & CompressionOption = {}): Reader<string> & Writer {
   return {
     reader: { kind: "textLines", ...decodingOf("textLines", options) },
-    writer: { kind: "textLines", ...compressionPart(options) },
+    writer: { kind: "textLines", ...compressionPart("textLines", options) },
     ...warned(
       "textLines",
       options,
       { ...textOptions, compression: [] },
-      compressionWarnings("textLines", options),
     ),
   };
 }

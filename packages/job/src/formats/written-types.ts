@@ -1,24 +1,13 @@
-/** The option `types` of the Parquet and Arrow writers. Earlier releases ignored it with a warning, so a misuse is no error. */
+/** The option `types` of the Parquet and Arrow writers. */
+import { formatInvalid } from "./format-invalid.js";
 import { type ColumnSpec, columnSpecs, type NestedColumns } from "./schema.js";
 
-interface Options {
-  readonly fields?: NestedColumns;
-  readonly types?: NestedColumns;
-}
-
-export function writtenTypes(format: string, options: Options): { readonly planned?: readonly ColumnSpec[] } {
-  if (options.types === undefined || ignoredTypes(format, options).length > 0) return {};
-  return { planned: columnSpecs(format, options.types).map((column) => ({ ...column, isOptional: true })) };
-}
-
-/** Returns the warning if the option cannot be used. */
-export function ignoredTypes(format: string, { fields, types }: Options): readonly string[] {
-  if (types === undefined) return [];
-  if (fields !== undefined) return [`${format}: fields declares all columns, so types is ignored.`];
-  try {
-    columnSpecs(format, types);
-    return [];
-  } catch (thrown) {
-    return [`${(thrown as Error).message.replace(/\.$/, "")}. The option types is ignored.`];
-  }
+/** @throws `JOB_INVALID` */
+export function writtenTypes(
+  format: string,
+  { fields, types }: { readonly fields?: NestedColumns; readonly types?: NestedColumns },
+): { readonly planned?: readonly ColumnSpec[] } {
+  if (types === undefined) return {};
+  if (fields !== undefined) throw formatInvalid(`${format}: types cannot be used with fields, which declares all columns`);
+  return { planned: columnSpecs(format, types).map((column) => ({ ...column, isOptional: true })) };
 }

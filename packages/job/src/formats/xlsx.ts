@@ -59,7 +59,7 @@ export function xlsx(
   checkValues(options);
   const { sheet, header, skip, nulls, maxBytes } = options;
   const declared = options.fields === undefined ? undefined : fieldSpecs("xlsx", options.fields);
-  const { fields, dates, warnings } = datedFields("xlsx", declared, options);
+  const { fields, dates } = datedFields("xlsx", declared, options);
   const told = Object.entries({ sheet, header, skip, nulls, maxBytes, fields });
   const reader: XlsxSpec = {
     kind: "xlsx",
@@ -71,7 +71,7 @@ export function xlsx(
     ...(fields && { columns: fields.map(({ name }) => name) }),
     ...(dates && { dates }),
   };
-  return { reader, writer, ...warned("xlsx", options, xlsxOptions, warnings) };
+  return { reader, writer, ...warned("xlsx", options, xlsxOptions) };
 }
 
 function checkValues({ sheet = 1, header = true, skip = 0, nulls = [], maxBytes = 1 }: XlsxOptions): void {

@@ -60,14 +60,7 @@ export function rightSideOf(
       others ?? [],
     );
     if (clash === undefined || list.options.isAccepted) return { other, right };
-    if ([of, other].every((id) => list.steps[id]!.schema !== undefined)) throw new StepMistake(clash);
-    // Only warn, because earlier releases accept this plan: they fail at the first match, and there may be
-    // none.
-    list.warnings.add({
-      code: "JOIN_AMBIGUOUS",
-      text: `The join on ${left.concat(merged).join(", ")} will fail at its first match: ${clash}.`,
-    });
-    return { other, right };
+    throw new StepMistake(clash);
   }
   if (typeof prefix !== "string" || prefix === "")
     throw new StepMistake(`prefix must be a string that is not empty, not ${shown(prefix)}`);

@@ -15,7 +15,6 @@ import {
   type LoadingTransaction,
   type MergeCounts,
   mergeModeOf,
-  namesKnownTo,
   type PipelinedTransaction,
   type SinkExtension,
   type SinkFlow,
@@ -29,7 +28,6 @@ import {
   type Warning,
   warned,
   warnJob,
-  withoutUnusable,
 } from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedText } from "../server/quoting.js";
@@ -87,34 +85,28 @@ import { sequenceWarnings } from "./target-warnings.js";
  */
 export function postgresSink(options: PostgresSinkOptions): TransactionalSink<PostgresRow> {
   checkServer("postgresSink", options);
-  const [usable, ignored] = withoutUnusable("postgresSink", options, {
-    commitEvery: batchProblemOf(options),
-    keepEdits: editsProblemOf(options),
-    // A sink without a key replaces rows with `replace`, or with a run's partition.
-    ...(mergeModeOf(options) === undefined && { keepIfSkipped: undefined }),
-  });
-  const names = namesKnownTo(usable, optionNames, ["update", "sync", "within", "maxDeleted", "commitEvery"]);
-  // A sync would delete the rows that a misspelled option was meant to keep.
-  const known = usable.sync ? names : namesKnownTo(usable, names, ["keepIfSkipped", "keepEdits"]);
-  const warnings = warned("postgresSink", usable, known, [...oddOptions(usable), ...ignored]);
-  checkOptions(usable);
-  const sink = new PostgresSink(usable);
+  const warnings = warned("postgresSink", options, optionNames, oddOptions(options));
+  checkOptions(options);
+  // A sink without a key replaces rows with `replace`, or with a run's partition.
+  if (options.keepIfSkipped !== undefined && (mergeModeOf(options) ?? "sync") !== "sync")
+    throw new FanfoldError("JOB_INVALID", "postgresSink: keepIfSkipped cannot be used with update or upsert");
+  const sink = new PostgresSink(options);
   const extension: SinkExtension = {
     open: (transaction, loadsFiles) => sink.stateOf(transaction, loadsFiles),
     commit: (transaction, onProgress) => sink.commitCounted(transaction, onProgress),
-    ...(canFlow(usable) && { flow: (transaction, first) => sink.flowOf(transaction, first) }),
+    ...(canFlow(options) && { flow: (transaction, first) => sink.flowOf(transaction, first) }),
     knowsRuns: true,
-    commitsInBatches: usable.commitEvery !== undefined,
+    commitsInBatches: options.commitEvery !== undefined,
     keepsSkipped: true,
-    isKeyed: mergeModeOf(usable) !== undefined,
+    isKeyed: mergeModeOf(options) !== undefined,
     rowCheck: rowCheckOf,
     replacesAll: options.replace === true || (options.sync !== undefined && options.within === undefined),
-    columns: Array.isArray(usable.columns) ? usable.columns : undefined,
+    columns: Array.isArray(options.columns) ? options.columns : undefined,
     upsert: {
-      newer: usable.newer,
-      deleteIf: usable.deleteIf,
-      within: usable.within,
-      wholeGroups: usable.wholeGroups,
+      newer: options.newer,
+      deleteIf: options.deleteIf,
+      within: options.within,
+      wholeGroups: options.wholeGroups,
     },
   };
   // A sink that is built from this one with a spread may change its rows or its steps, so it must not inherit the extension.
