@@ -44,8 +44,6 @@ export interface Accumulator {
    * Merges into a group a state that `write` has encoded. It is read at the value decoder's current position.
    */
   merge(group: number, bytes: Buffer): void;
-  /** Merges into a group a state that the aggregator's `save` function has returned. */
-  mergeSaved(group: number, saved: unknown): void;
   finish(group: number): unknown;
 }
 
@@ -89,11 +87,7 @@ export class States implements Accumulator {
   }
 
   merge(group: number, bytes: Buffer): void {
-    this.mergeSaved(group, nextValue(bytes));
-  }
-
-  mergeSaved(group: number, saved: unknown): void {
-    this.states[group] = this.#part.by.merge!(this.states[group] as never, saved as never);
+    this.states[group] = this.#part.by.merge!(this.states[group] as never, nextValue(bytes) as never);
   }
 
   finish(group: number): unknown {

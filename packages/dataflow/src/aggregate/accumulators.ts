@@ -3,9 +3,9 @@
  * composite aggregator, and encodes a group for the shuffle as the states of its parts in order.
  */
 
-import { type Aggregator, type AggregatorPart, aggregatorFacts, isComposition, partsOf } from "@fanfold/job";
+import { type Aggregator, type AggregatorPart, aggregatorFacts, FanfoldError, isComposition, partsOf } from "@fanfold/job";
 import type { ValueEncoder } from "@fanfold/records";
-import { decodeValueAt, seekValue, statesMark } from "@fanfold/records";
+import { seekValue, statesMark } from "@fanfold/records";
 import { type Accumulator, BuiltInStates, type CellKind, type TaskRoom } from "./accumulator.js";
 import { DistinctCount, DistinctPairs } from "./distinct-values.js";
 import { customStates } from "./lending-states.js";
@@ -23,15 +23,10 @@ export class Accumulators {
   /** Receives the values that `prefetch` loads, so that the compiler does not remove those loads. */
   touched = 0;
   readonly #cells: Cells = { numbers: new Float64Array(0), initial: [] };
-  /**
-   * Whether the shuffle carries the aggregator's input values, because the plan does not merge its states.
-   */
-  readonly #takesRows: boolean;
   readonly #resultOf: ((results: readonly unknown[]) => unknown) | undefined;
 
   /** @param room storage for states that may spill; given only in a reduce task */
-  constructor(by: Aggregator<unknown, unknown> & { readonly takesRows?: true }, room?: TaskRoom) {
-    this.#takesRows = by.takesRows === true;
+  constructor(by: Aggregator<unknown, unknown>, room?: TaskRoom) {
     this.parts = partsOf(by).map((part) => accumulatorOf(part, this.#cells, room));
     this.#resultOf = isComposition(by) ? by.resultOf : undefined;
   }
@@ -89,25 +84,9 @@ export class Accumulators {
   /** Merges into a group an aggregator state that `write` has encoded. */
   merge(group: number, bytes: Buffer, start: number, end: number): void {
     const { parts } = this;
-    if (bytes[start] !== statesMark) {
-      this.#mergeReleased(group, decodeValueAt(bytes, start, end));
-      return;
-    }
+    if (bytes[start] !== statesMark) throw new FanfoldError("INTERNAL", "a shuffled value is no state of an aggregator");
     seekValue(start + 1, end);
     for (let i = 0; i < parts.length; i++) parts[i]!.merge(group, bytes);
-  }
-
-  /**
-   * Merges a value in the shuffle format of release 0.3.0, because a job that was started with that release
-   * may still have such segments. For each part of the aggregator, the value holds either a saved state or
-   * the input from one row.
-   */
-  #mergeReleased(group: number, value: unknown): void {
-    const values = this.#resultOf === undefined ? [value] : (value as readonly unknown[]);
-    for (const [n, part] of this.parts.entries()) {
-      if (this.#takesRows) part.add(group, values[n]);
-      else part.mergeSaved(group, values[n]);
-    }
   }
 
   finish(group: number): unknown {

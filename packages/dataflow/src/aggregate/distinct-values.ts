@@ -66,10 +66,6 @@ abstract class DistinctValues implements Accumulator {
     }
   }
 
-  mergeSaved(group: number, saved: unknown): void {
-    for (const identity of saved as readonly unknown[]) this.addIdentity(group, identity);
-  }
-
   write(_group: number, _encoder: ValueEncoder): void {
     throw new Error("only a task that writes a shuffle encodes distinct values");
   }

@@ -76,7 +76,7 @@ abstract class NumberStates implements Accumulator {
     }
   }
 
-  mergeSaved(group: number, saved: unknown): void {
+  protected mergeSaved(group: number, saved: unknown): void {
     this.setOther(group, this.part.by.merge!(this.settled(group) as never, saved as never));
   }
 
@@ -124,7 +124,7 @@ export class Counts extends NumberStates {
     for (let i = from; i < to; i++) if (given[i]) numbers[(Math.imul(groups[i]!, width) + offset) | 0]! += 1;
   }
 
-  override mergeSaved(group: number, saved: unknown): void {
+  protected override mergeSaved(group: number, saved: unknown): void {
     this.cells.numbers[this.at(group)]! += saved as number;
   }
 

@@ -72,10 +72,6 @@ export class ValueLists implements Accumulator {
     for (let left = nextArrayLength(bytes); left > 0; left--) this.add(group, nextValue(bytes));
   }
 
-  mergeSaved(group: number, saved: unknown): void {
-    this.#states!.mergeSaved(group, saved);
-  }
-
   finish(group: number): unknown {
     return this.#states!.finish(group);
   }

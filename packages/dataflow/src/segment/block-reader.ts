@@ -12,7 +12,6 @@ import { copyBuffer, copyBytes, decompressLz4, returnBytes, takeBuffer } from "@
 import { looseBytes } from "./block-gatherer.js";
 import { checksumOf } from "./checksum.js";
 import { corruptSegment, readError } from "./disk-error.js";
-import { type Payload, ungrouped } from "./grouped-payload.js";
 import {
   type BlockHeader,
   blockHeaderBytes,
@@ -97,8 +96,6 @@ export class BlockReader {
   #offset: number;
   #sequence: number;
   #hasEnded: boolean;
-  /** The remaining parts of a block in the grouped layout. */
-  #parts: Iterator<Payload, undefined> | undefined;
 
   constructor(slice: SegmentSlice, options: BlockReaderOptions) {
     this.#slice = slice;
@@ -127,8 +124,6 @@ export class BlockReader {
 
   /** Returns the next block; `undefined` after the last. @throws `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE` */
   next(): Block | undefined {
-    const part = this.#parts?.next().value;
-    if (part !== undefined) return this.#placed(part);
     if (this.#hasEnded) {
       if (this.#offset !== this.#slice.end) throw this.#corrupt("bytes after the last block");
       this.close();
@@ -139,10 +134,7 @@ export class BlockReader {
     if (payloadAt + header.storedBytes > this.#slice.end) throw this.#corrupt("the slice ends early");
     const block = this.#openPayload(header, payloadAt);
     this.#passed(header);
-    if (header.isGrouped !== true) return block;
-    // Copy the payload, because its parts may take its place.
-    this.#parts = ungrouped({ ...block, bytes: Buffer.from(block.bytes.subarray(block.at, block.end)) });
-    return this.next();
+    return block;
   }
 
   /**
@@ -202,13 +194,9 @@ export class BlockReader {
     const raw = decompressLz4(stored);
     if (raw === undefined) throw this.#corrupt("a block does not decompress");
     if (raw.length !== rawBytes || records === 0) throw this.#corrupt("a block of the wrong size");
-    return this.#placed({ bytes: raw, records });
-  }
-
-  #placed({ bytes, records }: Payload): Block {
-    const at = this.#raw.reserve(bytes.length);
-    copyBytes(this.#raw.bytes, at, bytes, 0, bytes.length);
-    return { bytes: this.#raw.bytes, at, end: at + bytes.length, records };
+    const at = this.#raw.reserve(rawBytes);
+    copyBytes(this.#raw.bytes, at, raw, 0, rawBytes);
+    return { bytes: this.#raw.bytes, at, end: at + rawBytes, records };
   }
 
   /** Loads the file bytes `[from, from + length)` and returns their position in the window's memory. */

@@ -32,7 +32,6 @@ export const payloadHeadBytes = 12;
 export const codecStored = 0;
 export const codecLz4 = 1;
 const flagLast = 0x100;
-const flagGrouped = 0x200;
 
 export interface BlockHeader {
   readonly partition: number;
@@ -43,8 +42,6 @@ export interface BlockHeader {
   readonly storedBytes: number;
   readonly codec: number;
   readonly isLast: boolean;
-  /** Set only by earlier releases; see `grouped-payload.ts`. */
-  readonly isGrouped?: boolean;
   readonly payloadCrc: number;
 }
 
@@ -78,9 +75,9 @@ export function readBlockHeader(bytes: Buffer, at: number): BlockHeader | undefi
     records: bytes.readUInt32LE(at + 12),
     rawBytes: bytes.readUInt32LE(at + 16),
     storedBytes: bytes.readUInt32LE(at + 20),
-    codec: flags & 0xff,
+    // An unknown flag makes the codec unknown, so a block of another layout is refused.
+    codec: flags & ~flagLast,
     isLast: (flags & flagLast) !== 0,
-    isGrouped: (flags & flagGrouped) !== 0,
     payloadCrc: bytes.readUInt32LE(at + 28),
   };
 }

@@ -20,7 +20,6 @@ import { segmentFileName } from "../segment/segment-format.js";
 import { type Compression, type SegmentSummary, SegmentWriter } from "../segment/segment-writer.js";
 import { removeSegment } from "../segment/work-area.js";
 import type { Shuffle } from "../shuffle-spec.js";
-import { KnownPartitions } from "./known-partitions.js";
 import { type KernelTable, NumberPairs } from "./number-pairs.js";
 import type { RecordBuffer } from "./record-buffer.js";
 import { SinglePairs } from "./single-pairs.js";
@@ -77,8 +76,6 @@ export class Collector {
       gatherer: this.#gatherer,
     });
     this.#single = new SinglePairs(own, combine, runs);
-    if (typeof shuffle.partitioner === "function" && shuffle.combine === undefined)
-      this.#single.known = new KnownPartitions(chooser);
     const handOver = (key: unknown, value: unknown): void => {
       this.#numberPairs?.release();
       this.#numberPairs = undefined;

@@ -6,7 +6,6 @@ import type { FixedBlock, Kernel } from "@fanfold/records";
 import { KeyEncoder, ValueEncoder } from "@fanfold/records";
 import { type Combine, writeStream } from "../aggregate/combine-groups.js";
 import type { SegmentWriter } from "../segment/segment-writer.js";
-import type { KnownPartitions } from "./known-partitions.js";
 import { RecordBuffer, type RecordBufferOptions } from "./record-buffer.js";
 import type { SpilledRuns } from "./spilled-runs.js";
 
@@ -18,7 +17,6 @@ export class SinglePairs {
   hasRepeats = false;
   /** The approximate size of all that `writeTo` has written, including the rest of a write that failed. */
   diskBytes = 0;
-  known: KnownPartitions | undefined;
   readonly keys: KeyEncoder = new KeyEncoder();
   readonly values: ValueEncoder = new ValueEncoder();
   readonly options: RecordBufferOptions;
@@ -47,10 +45,6 @@ export class SinglePairs {
     const keyLength = keys.encode(key);
     this.hasRepeats = true;
     if (value === undefined) this.undefinedValues += 1;
-    if (this.known !== undefined) {
-      this.#emitKnown(this.known, key, value);
-      return;
-    }
     const { chooser } = this.options;
     // If the partition depends only on the key's bytes, 0 is a placeholder: the buffer later computes the
     // partitions of all its records at once.
@@ -59,13 +53,6 @@ export class SinglePairs {
     values.encode(value);
     if (this.buffer.appendShort(partition, keys, values)) return;
     this.append(partition, keys.bytes, 0, keyLength, values);
-  }
-
-  #emitKnown(known: KnownPartitions, key: unknown, value: unknown): void {
-    const { keys, values } = this;
-    const partition = known.choose(key, keys);
-    if (!known.count(values.encode(value))) this.known = undefined;
-    this.append(partition, keys.bytes, 0, keys.length, values);
   }
 
   /**

@@ -236,8 +236,7 @@ function aggregatorOf({ of, fields, aggregators }: Step, { id, pipeline, stage }
     field: undefined,
     of: (values: unknown) => (values as readonly unknown[])[index],
   }));
-  const listed = { ...composed(projected, by.resultOf), takesRows: true };
-  return { by: listed, hasMissingKeys, project, merges: true };
+  return { by: composed(projected, by.resultOf), hasMissingKeys, project, merges: true };
 }
 
 /** Whether an aggregator has one part, whose result it returns unchanged. */

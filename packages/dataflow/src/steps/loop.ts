@@ -1,6 +1,6 @@
 import { warnJob } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
-import { type OperatorKind, withoutKey } from "../codegen/operator.js";
+import { inTaskOrder, type OperatorKind, withoutKey } from "../codegen/operator.js";
 
 export const kept: OperatorKind<StepOf<"kept">> = {
   read: ({ of, done, isLast }, { push }, at) => ({
@@ -20,11 +20,7 @@ export const kept: OperatorKind<StepOf<"kept">> = {
 };
 
 export const lastRows: OperatorKind<StepOf<"lastRows">> = {
-  shuffle() {
-    let next = 0;
-    // Partition round-robin, because the rows have no key.
-    return { partitioner: (_key: unknown, partitions: number) => next++ % partitions };
-  },
+  shuffle: (_step, at) => inTaskOrder(at),
   write: (_step, emit) => withoutKey(emit),
   read: (_step, { push }) => ({ push }),
 };

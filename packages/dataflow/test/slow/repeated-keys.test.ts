@@ -263,27 +263,3 @@ describe("the values of a key", () => {
     merge.close();
   });
 });
-
-// The counts are those of release 0.3.0.
-test.each([
-  [1, 5, 1],
-  [1, 200, 24886],
-  [700, 5, 700],
-  [15000, 5, 28616],
-])(
-  "with %i keys and values of %i characters, a partitioner with state is called %i times",
-  (keys, chars, expected) => {
-    let calls = 0;
-    const collector = new Collector({
-      shuffle: { partitioner: () => calls++ % 3 },
-      partitions: 3,
-      memoryBytes: 2 ** 26,
-      boundaries: undefined,
-      workDir: folder.path,
-      compression: "none",
-    });
-    for (let i = 0; i < 30_000; i++) collector.emit(`k${i % keys}`, "x".repeat(chars));
-    collector.abort();
-    expect(calls).toBe(expected);
-  },
-);
