@@ -7,6 +7,7 @@ import type { StepOf } from "@fanfold/planner";
 import type { CodeDigest } from "./call-keys.js";
 import type { Fingerprint } from "./call-ports.js";
 import type { JournalName } from "./journal-format.js";
+import { sourceDigestsOf } from "./upgrade-keys.js";
 
 const sourceChars = 8;
 const namesShown = 8;
@@ -31,10 +32,11 @@ export function hasFingerprint({ code }: JournalName): boolean {
  */
 export function isOfCode(
   name: JournalName,
-  { current, released, fingerprint }: StepCode,
+  code: StepCode,
   { labelled, isOwnJob }: { readonly labelled: string | undefined; readonly isOwnJob: boolean },
 ): boolean {
-  const isSameSource = [current, released].includes(name.code.slice(0, sourceChars));
+  const { fingerprint } = code;
+  const isSameSource = sourceDigestsOf(code).includes(name.code.slice(0, sourceChars));
   if (fingerprint === undefined || (isOwnJob && isSameSource)) return isSameSource;
   const stored = hasFingerprint(name) ? name.code.slice(sourceChars) : labelled;
   return stored === undefined ? isSameSource : stored === fingerprint.digest;

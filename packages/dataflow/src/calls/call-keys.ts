@@ -77,8 +77,8 @@ export function digestOfSides(sides: SideValues): string {
 export interface CodeDigest {
   /** The digest of the functions' syntax trees, and of the job parameters whose names occur in them. */
   readonly current: string;
-  /** The digest of the same functions as release 0.3.0 computed it, for journals that it wrote. */
-  readonly released: string;
+  /** The digest of the functions' text. It names the folder of a step without a version, so stored jobs fix it. */
+  readonly ofText: string;
 }
 
 export function digestOfCode({ run, policy }: StepOf<"mapAsync">, params: unknown): CodeDigest {
@@ -98,7 +98,7 @@ export function digestOfCode({ run, policy }: StepOf<"mapAsync">, params: unknow
     words.has(name) || (/\W/.test(name) && trees.includes(JSON.stringify(name)));
   return {
     current: digest(trees, isMentioned),
-    released: digest(text, (name) => text.split(/[^\w$]+/).includes(name)),
+    ofText: digest(text, (name) => text.split(/[^\w$]+/).includes(name)),
   };
 }
 

@@ -5,10 +5,8 @@
  * in the file has the position of the one before it in its bucket, the length of its result, its key and its result.
  */
 
-import type { StepOf } from "@fanfold/planner";
 import { keyBytes, prefixOf } from "./call-keys.js";
 import type { Entry } from "./journal-format.js";
-import { earlierKeyOf } from "./row-keys.js";
 import { ScratchFile } from "./scratch-file.js";
 
 const buckets: number = 2 ** 20;
@@ -49,14 +47,6 @@ export class KeyedResults {
     if (found === undefined) return undefined;
     const result = this.#file.read(found.at + headBytes, found.head.readUInt32LE(lengthAt));
     return { key, result };
-  }
-
-  findEarlier(
-    step: StepOf<"mapAsync">,
-    { bytes }: { readonly bytes: Uint8Array },
-  ): ReturnType<KeyedResults["find"]> {
-    const key = earlierKeyOf(step, bytes);
-    return key === undefined ? undefined : this.find(key);
   }
 
   close(): void {

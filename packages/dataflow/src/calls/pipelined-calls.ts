@@ -14,6 +14,7 @@ import { drainMs, errorOfCall, isAnswered } from "./call-outcomes.js";
 import type { Caller, CallRow, Settled } from "./caller.js";
 import type { Demand, Flow, FlowNode } from "./flow.js";
 import { KeyedResults } from "./keyed-results.js";
+import { earlierResultOf } from "./upgrade-keys.js";
 import { asUser, openCaller } from "./open-caller.js";
 import { RowQueue } from "./row-queue.js";
 import { TaskJournal } from "./task-journal.js";
@@ -174,7 +175,7 @@ export class PipelinedCalls implements FlowNode {
     const row: Row = { key, bytes, sharing: cache?.calling.get(key) };
     const stored = row.sharing
       ? undefined
-      : (cache?.results.find(key) ?? cache?.results.findEarlier(this.#parts.step, row));
+      : (cache?.results.find(key) ?? earlierResultOf(this.#parts.step, row.bytes, cache?.results));
     if (stored !== undefined) row.outcome = { row, entry: stored };
     else if (row.sharing === undefined) {
       if (this.#caller === undefined) return false;

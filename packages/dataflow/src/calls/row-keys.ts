@@ -1,7 +1,7 @@
 /** The keys under which the results for rows are cached. */
 import { instancePartsOf, isInstanceCopy } from "@fanfold/job";
 import { fieldsReadBy, type StepOf } from "@fanfold/planner";
-import { bufferClass, decodeValue, encodeForHash, valueInstance, valueRawJson } from "@fanfold/records";
+import { bufferClass, encodeForHash, valueInstance, valueRawJson } from "@fanfold/records";
 import { digestOf, digestOfKey } from "./call-keys.js";
 
 /** Whether the function gets nothing from an instance copy that is not in its own fields, which are then its key. */
@@ -20,18 +20,4 @@ export function digestOfRow(step: StepOf<"mapAsync">, row: unknown, bytes: Uint8
   const mayDiffer =
     bytes.includes(bufferClass) || bytes.includes(valueInstance) || bytes.includes(valueRawJson);
   return digestOf(mayDiffer ? encodeForHash(row) : bytes);
-}
-
-/**
- * Returns the key that 0.6.0 gave an instance copy: that of its own fields. There the function saw no getters, so the result is of no use
- * if it names one, or if they show hidden state.
- */
-export function earlierKeyOf({ run, policy }: StepOf<"mapAsync">, bytes: Uint8Array): string | undefined {
-  if (bytes[0] !== valueInstance || policy.version === undefined || policy.key !== undefined)
-    return undefined;
-  const { fields, getters, hasHiddenState } = instancePartsOf(decodeValue(bytes) as object);
-  const readsMore = String(run)
-    .split(/[^\p{L}\d_$]+/u)
-    .some((word) => getters.has(word) || word === "toJSON" || word === "stringify");
-  return hasHiddenState || readsMore ? undefined : digestOf(encodeForHash(fields));
 }

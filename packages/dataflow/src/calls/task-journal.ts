@@ -89,7 +89,7 @@ export class TaskJournal {
     this.#code = { ...options.code, fingerprint: undefined };
     // If the step has no version, name the folder by the function's digest. Otherwise a resumed job with a
     // changed function would reuse the old results.
-    this.#temporary = journals.temporary(cacheFolderOf(name, version ?? options.code.released));
+    this.#temporary = journals.temporary(cacheFolderOf(name, version ?? options.code.ofText));
     this.#folder = cached ?? this.#temporary;
     this.#job = digestOf(journals.jobId).slice(0, 16);
     this.#attempt = digestOf(journals.series ?? randomBytes(8)).slice(0, 8);

@@ -17,7 +17,7 @@ import type { Entry } from "../calls/journal-format.js";
 import { KeyedResults } from "../calls/keyed-results.js";
 import { asUser, openCaller } from "../calls/open-caller.js";
 import { Resources } from "../calls/resources.js";
-import { earlierKeyOf } from "../calls/row-keys.js";
+import { earlierKeyOf, earlierResultOf } from "../calls/upgrade-keys.js";
 import { TaskJournal } from "../calls/task-journal.js";
 import { twinOutcome } from "../calls/twin-outcome.js";
 import { UsedKeys } from "../calls/used-keys.js";
@@ -270,7 +270,7 @@ export class CallFeed extends PartitionFeed {
     return row;
   }
 
-  /** The keys of 0.6.0 are in another order and in any range, so they need an index of the whole cache. */
+  /** Earlier keys are in another order and in any range, so they need an index of the whole cache. */
   async #openEarlier({ key, bytes }: Row): Promise<void> {
     if (this.#earlier || !this.#journal || (earlierKeyOf(this.#calls.step, bytes) ?? key) === key) return;
     this.#earlier = new KeyedResults(this.options.workDir);
@@ -280,9 +280,9 @@ export class CallFeed extends PartitionFeed {
     }
   }
 
-  /** Settles a waiting row with its result of 0.6.0, which is thereby stored under the present key. */
+  /** Settles a waiting row with the result of its earlier key, which is thereby stored under the present key. */
   #tookEarlier(row: Row): boolean {
-    const found = this.#earlier?.findEarlier(this.#calls.step, row);
+    const found = earlierResultOf(this.#calls.step, row.bytes, this.#earlier);
     if (found === undefined) return false;
     row.isCalled = false;
     this.#settle({ row, entry: { key: row.key, result: found.result } });

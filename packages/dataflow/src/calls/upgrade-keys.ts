@@ -1,0 +1,36 @@
+/** The keys under which earlier releases stored the results of calls. Never change these hashes: users would pay for the calls again. */
+import { instancePartsOf } from "@fanfold/job";
+import type { StepOf } from "@fanfold/planner";
+import { decodeValue, encodeForHash, valueInstance } from "@fanfold/records";
+import { type CodeDigest, digestOf } from "./call-keys.js";
+import type { Entry } from "./journal-format.js";
+import type { KeyedResults } from "./keyed-results.js";
+
+/** Returns the digests that a journal of this code may have in its name. That of 0.3.0 is the digest of the text. */
+export function sourceDigestsOf({ current, ofText }: CodeDigest): readonly string[] {
+  return [current, ofText];
+}
+
+/**
+ * Returns the key that 0.6.0 gave an instance copy: that of its own fields. There the function saw no getters, so the result is of no use
+ * if it names one, or if they show hidden state.
+ */
+export function earlierKeyOf({ run, policy }: StepOf<"mapAsync">, bytes: Uint8Array): string | undefined {
+  if (bytes[0] !== valueInstance || policy.version === undefined || policy.key !== undefined)
+    return undefined;
+  const { fields, getters, hasHiddenState } = instancePartsOf(decodeValue(bytes) as object);
+  const readsMore = String(run)
+    .split(/[^\p{L}\d_$]+/u)
+    .some((word) => getters.has(word) || word === "toJSON" || word === "stringify");
+  return hasHiddenState || readsMore ? undefined : digestOf(encodeForHash(fields));
+}
+
+/** Returns the result that an earlier release has stored for a row. The caller stores it again under the present key. */
+export function earlierResultOf(
+  step: StepOf<"mapAsync">,
+  bytes: Uint8Array,
+  results: KeyedResults | undefined,
+): Entry | undefined {
+  const key = results && earlierKeyOf(step, bytes);
+  return key === undefined ? undefined : results!.find(key);
+}
