@@ -205,7 +205,7 @@ def answer(request):
 );
 
 it.each(["on", "off"])("text formats read what they write, with kernels %s", async (kernels) => {
-  vi.stubEnv("FANFOLD_KERNELS", kernels);
+  vi.stubEnv("FANFOLD_OFF", kernels === "off" ? "kernels,generated-code" : "");
   const times = { us: fields.us, ns: fields.ns };
   for (const format of [
     csv({ fields, delimiter: ";", decimal: ",", emptyRows: "keep" }),

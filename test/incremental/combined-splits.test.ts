@@ -232,7 +232,7 @@ it("notices a changed variable that only one part has read, and combines nothing
   };
   expect(await totalWith({ RATE: "1" })).toEqual(["12\n", true]);
   expect(await totalWith({ RATE: "2" })).toEqual(["24\n", true]);
-  expect(await totalWith({ RATE: "3", FANFOLD_ANALYSIS: "off" })).toEqual(["36\n", false]);
+  expect(await totalWith({ RATE: "3", FANFOLD_OFF: "analysis" })).toEqual(["36\n", false]);
 });
 
 it("repeats no finished part after a kill", async () => {

@@ -77,11 +77,11 @@ function changed(source: Source, change: (batch: Batch) => Batch): Source {
 export function withoutKernels(source: Source): Source {
   return {
     async *batches(split) {
-      process.env["FANFOLD_KERNELS"] = "off";
+      process.env["FANFOLD_OFF"] = "kernels,generated-code";
       try {
         yield* source.batches(split);
       } finally {
-        process.env["FANFOLD_KERNELS"] = "on";
+        process.env["FANFOLD_OFF"] = "";
       }
     },
   };

@@ -102,7 +102,7 @@ class Side {
     this.#child = fork(
       fileURLToPath(new URL("side-main.js", import.meta.url)),
       [String(kernelWorks.indexOf(work)), side, JSON.stringify({ ...files, dir: this.#dir })],
-      { env: { ...process.env, FANFOLD_KERNELS: isOff ? "off" : "on" } },
+      { env: { ...process.env, FANFOLD_OFF: isOff ? "kernels,generated-code" : "" } },
     );
     this.#ended = once(this.#child, "exit").then(() => {
       throw new Error(`${work.name}, ${side} it: the process has ended`);

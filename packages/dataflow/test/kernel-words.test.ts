@@ -10,7 +10,7 @@ import { eachEntry } from "./key-bytes.js";
 fc.configureGlobal({ defaultSizeToMaxWhenMaxSpecified: true });
 
 // Also where all other tests do without.
-env["FANFOLD_KERNELS"] = "on";
+env["FANFOLD_OFF"] = "";
 
 const chooser = new PartitionChooser({}, 1, undefined);
 const blanks = " \t\n\v\f\r";

@@ -38,7 +38,7 @@ function rowsOf(seed: number): Row[] {
 }
 
 it.each(range(9))("groups get the results of their own rows, with seed %i", async (seed) => {
-  if (seed >= 6) vi.stubEnv("FANFOLD_KERNELS", "off");
+  if (seed >= 6) vi.stubEnv("FANFOLD_OFF", "kernels,generated-code");
   const rows = rowsOf(seed);
   const fields = seed % 2 === 0 ? (["k"] as const) : (["k", "t"] as const);
   const { outputs } = await run(rows, (rows) => ({ groups: rows.groupBy([...fields], aggregators) }), {

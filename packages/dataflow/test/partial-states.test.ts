@@ -34,7 +34,7 @@ const pools: readonly (readonly unknown[])[] = [
 it.each(range(4))(
   "groups that many tasks have seen get the results of their rows, with seed %i",
   async (seed) => {
-    if (seed === 3) vi.stubEnv("FANFOLD_KERNELS", "off");
+    if (seed === 3) vi.stubEnv("FANFOLD_OFF", "kernels,generated-code");
     const random = randomOf(seed);
     const groups = new Map<string, Row[]>();
     const rows = range(8_000).map(() => {

@@ -7,7 +7,7 @@ import { fileOf, rangeOf, recordsOf, temporaryFolder } from "./files.js";
 
 const folder = temporaryFolder();
 afterEach(() => {
-  env["FANFOLD_KERNELS"] = "on";
+  env["FANFOLD_OFF"] = "";
 });
 
 /** What a cell is, by kernels and without; or the message. */
@@ -20,7 +20,7 @@ async function cellOf(
   const { reader } = csv({ ...options, fields: { k: "string", v: type } });
   const found: unknown[] = [];
   for (const kernels of ["on", "off"]) {
-    env["FANFOLD_KERNELS"] = kernels;
+    env["FANFOLD_OFF"] = kernels === "off" ? "kernels,generated-code" : "";
     try {
       const [row] = await recordsOf(reader, [rangeOf(path)]);
       found.push((row!.record as { readonly v: unknown }).v);

@@ -7,7 +7,7 @@ import { fileOf, rangeOf, recordsOf, temporaryFolder } from "./files.js";
 
 const folder = temporaryFolder();
 afterEach(() => {
-  env["FANFOLD_KERNELS"] = "on";
+  env["FANFOLD_OFF"] = "";
   vi.restoreAllMocks();
 });
 
@@ -21,7 +21,7 @@ async function numbersIn(
   const ranges = [rangeOf(fileOf(folder, "numbers.csv", text))];
   const found: unknown[][] = [];
   for (const kernels of ["on", "off"]) {
-    env["FANFOLD_KERNELS"] = kernels;
+    env["FANFOLD_OFF"] = kernels === "off" ? "kernels,generated-code" : "";
     const rows = await recordsOf(csv({ ...options, fields }).reader, ranges);
     found.push(rows.map(({ record }) => (record as { readonly n: unknown }).n));
   }
@@ -71,7 +71,7 @@ describe("a point in a column beside one with decimal commas", () => {
   const late = (cell: string): string => `fee;n\n${"7,90;3\n".repeat(10_000)}1,10;${cell}\n`;
 
   test.each(["on", "off"])("is refused far down in the file too, with kernels %s", async (kernels) => {
-    env["FANFOLD_KERNELS"] = kernels;
+    env["FANFOLD_OFF"] = kernels === "off" ? "kernels,generated-code" : "";
     const { reader } = csv({ fields: { fee: "number", n: "number" } });
     const ranges = [rangeOf(fileOf(folder, "late.csv", late("-41.375")))];
     await expect(recordsOf(reader, ranges)).rejects.toThrow('"-41.375" may be -41.375 or -41375: use csv(');
@@ -101,7 +101,7 @@ describe("a point in a column beside one with decimal commas", () => {
 });
 
 test.each(["on", "off"])("0.375 is never 375, with kernels %s", async (kernels) => {
-  env["FANFOLD_KERNELS"] = kernels;
+  env["FANFOLD_OFF"] = kernels === "off" ? "kernels,generated-code" : "";
   const { reader } = csv({ fields: { n: "number" }, decimal: "," });
   const ranges = [rangeOf(fileOf(folder, "zero.csv", "id;n\nA;0.375\n"))];
   await expect(recordsOf(reader, ranges)).rejects.toThrow('"0.375", not a number');
@@ -134,7 +134,7 @@ describe("a table that does not tell it", () => {
       ["number", "off"],
       ["bigint", "on"],
     ] as const) {
-      env["FANFOLD_KERNELS"] = kernels;
+      env["FANFOLD_OFF"] = kernels === "off" ? "kernels,generated-code" : "";
       const { reader } = csv({ fields: { n: type } });
       const ranges = [rangeOf(fileOf(folder, "later.csv", `town;n\n${rows}Ulm;126.329\n`))];
       await expect(recordsOf(reader, ranges)).rejects.toThrow('"126.329" may be 126.329 or 126329: use csv(');

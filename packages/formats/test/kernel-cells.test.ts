@@ -7,7 +7,7 @@ import { fileOf, rangeOf, recordsOf, temporaryFolder } from "./files.js";
 
 const folder = temporaryFolder();
 afterEach(() => {
-  env["FANFOLD_KERNELS"] = "on";
+  env["FANFOLD_OFF"] = "";
 });
 
 const cell = fc.oneof(
@@ -54,7 +54,7 @@ test("whatever their decimals, missing values and comments are", async () => {
     const fields = { a: types[0], b: types[1] } as FieldDeclaration;
     const answers: unknown[] = [];
     for (const kernels of ["on", "off"]) {
-      env["FANFOLD_KERNELS"] = kernels;
+      env["FANFOLD_OFF"] = kernels === "off" ? "kernels,generated-code" : "";
       const { reader } = csv({ ...given, fields });
       const range = rangeOf(path);
       // What comes first is the same in both.

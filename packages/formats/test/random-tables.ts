@@ -110,7 +110,7 @@ export function randomTable(below: Below, rows: number, types: readonly Kind[]):
 
 export const ways = {
   plainly(sink: RecordSink, batch: ColumnBatch): void {
-    vi.stubEnv("FANFOLD_KERNELS", "off");
+    vi.stubEnv("FANFOLD_OFF", "kernels,generated-code");
     try {
       ways.objects(sink, batch);
     } finally {

@@ -6,7 +6,7 @@ import { fileOf, rangeOf, recordsOf, temporaryFolder } from "./files.js";
 
 const folder = temporaryFolder();
 afterEach(() => {
-  env["FANFOLD_KERNELS"] = "on";
+  env["FANFOLD_OFF"] = "";
   vi.restoreAllMocks();
 });
 
@@ -32,7 +32,7 @@ describe.each(["on", "off"])("with kernels %s, the header of an appended file", 
     ",isle,n\n\n0,Als,3\n",
     'isle,n,"two\nlines"\nAls,3,x\n',
   ])("is skipped above numbers: %j", async (text) => {
-    env["FANFOLD_KERNELS"] = kernels;
+    env["FANFOLD_OFF"] = kernels === "off" ? "kernels,generated-code" : "";
     for (const format of [csv(), csv({ fields: { isle: "string" } }), csv({ fields: { n: "int32" } })]) {
       const [row] = (await read(format, text)).records;
       expect(await read(format, text.repeat(3))).toEqual({ records: [row, row, row], told: "" });
@@ -40,7 +40,7 @@ describe.each(["on", "off"])("with kernels %s, the header of an appended file", 
   });
 
   test("is skipped at the start of a split, at the end of the file, and where the job gives the names", async () => {
-    env["FANFOLD_KERNELS"] = kernels;
+    env["FANFOLD_OFF"] = kernels === "off" ? "kernels,generated-code" : "";
     const part = `isle,n\n${"Als,3\n".repeat(12_000)}`;
     for (const header of [true, ["isle", "n"]] as const) {
       const format = csv({ header, fields: { isle: "string" } });
@@ -50,7 +50,7 @@ describe.each(["on", "off"])("with kernels %s, the header of an appended file", 
   });
 
   test("is skipped with other quotes, and refused with its columns in another order", async () => {
-    env["FANFOLD_KERNELS"] = kernels;
+    env["FANFOLD_OFF"] = kernels === "off" ? "kernels,generated-code" : "";
     const first = "isle,sea,n\nAls,Baltic,3\nVen,Sound,4\n";
     for (const format of [csv(), csv({ fields: { isle: "string" } }), csv({ fields: { n: "int32" } })]) {
       expect((await read(format, `${first}"isle","sea","n"\n"Fur","Fjord",5\n`)).records).toHaveLength(3);
@@ -59,19 +59,19 @@ describe.each(["on", "off"])("with kernels %s, the header of an appended file", 
   });
 
   test("is known in another case", async () => {
-    env["FANFOLD_KERNELS"] = kernels;
+    env["FANFOLD_OFF"] = kernels === "off" ? "kernels,generated-code" : "";
     const rows = "Als,321\n".repeat(9000);
     for (const format of [csv(), csv({ fields: { isle: "string" } })])
       expect((await read(format, `Isle,area\n${rows}iSLE,AREA\n${rows}`)).records).toHaveLength(18_000);
   });
 
   test("is not a row that has the same numbers as the header", async () => {
-    env["FANFOLD_KERNELS"] = kernels;
+    env["FANFOLD_OFF"] = kernels === "off" ? "kernels,generated-code" : "";
     expect((await read(csv({ skip: 0 }), "0,1\n1,0\n0,1\n")).records).toHaveLength(2);
   });
 
   test("is a record among words, with a warning whose advice skips it", async () => {
-    env["FANFOLD_KERNELS"] = kernels;
+    env["FANFOLD_OFF"] = kernels === "off" ? "kernels,generated-code" : "";
     const text = `isle,sea\n${"Als,Baltic\n".repeat(7000)}`.repeat(2);
     const fields = { isle: "string" } as const;
     const { records, told } = await read(csv({ fields }), text);

@@ -55,23 +55,18 @@ export const switches = [
 
 export type Switch = (typeof switches)[number];
 
-/** Names of optimizations that a release had. They are accepted, and have no effect. */
-const removed: readonly string[] = ["typed-rows", "loop-inputs"];
-
 const holder = globalThis as { process?: { env: Readonly<Record<string, string | undefined>> } };
 
 /** Returns the switches that are off. @throws `USAGE` for an unknown name */
 export function switchedOff(): readonly string[] {
-  const { FANFOLD_OFF = "", FANFOLD_KERNELS, FANFOLD_ANALYSIS } = holder.process?.env ?? {};
+  const { FANFOLD_OFF = "" } = holder.process?.env ?? {};
   const names = FANFOLD_OFF === "" ? [] : FANFOLD_OFF.split(/[\s,]+/).filter((name) => name !== "");
-  const unknown = names.find((name) => !switches.includes(name as Switch) && !removed.includes(name));
+  const unknown = names.find((name) => !switches.includes(name as Switch));
   if (unknown !== undefined)
     throw new FanfoldError(
       "USAGE",
       `FANFOLD_OFF has the unknown name "${unknown}". The names are: ${switches.join(", ")}.`,
     );
-  if (FANFOLD_KERNELS === "off") names.push("kernels", "generated-code");
-  if (FANFOLD_ANALYSIS === "off") names.push("analysis");
   return names;
 }
 

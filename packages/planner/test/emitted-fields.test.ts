@@ -60,6 +60,6 @@ test.each([
 });
 
 test("every function is called if the analysis is off", () => {
-  vi.stubEnv("FANFOLD_ANALYSIS", "off");
+  vi.stubEnv("FANFOLD_OFF", "analysis");
   expect(builtInEqualTo(functionOf("(row, emit) => emit(row.a, row.b)"))).toBeUndefined();
 });

@@ -30,7 +30,6 @@ const folder: string = temporaryFolder(fastDisk);
 /** Of the attempts of a run, by the name of the job. Thousands of folders made and removed took longer than the jobs: runs empty them. */
 const attemptFolders = new Map<string, Set<string>>();
 afterEach(() => {
-  env["FANFOLD_KERNELS"] = "on";
   env["FANFOLD_OFF"] = "";
 });
 const log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
@@ -71,8 +70,8 @@ export interface Ran {
 
 /** Runs a job on a file: its maps, then its reduces. */
 export async function run(job: AnyJob, content: string | Uint8Array, how: How = {}): Promise<Ran> {
-  env["FANFOLD_KERNELS"] = how.kernels ?? "on";
-  env["FANFOLD_OFF"] = how.off?.join() ?? "";
+  const kernels = how.kernels === "off" ? ["kernels", "generated-code"] : [];
+  env["FANFOLD_OFF"] = [...kernels, ...(how.off ?? [])].join();
   const { name = "job" } = how;
   const { blockBytes = 4096, skipBadRecords = 0 } = how;
   const source = createRecordSource(job.input.reader, { blockBytes, skipsMalformed: skipBadRecords > 0 });

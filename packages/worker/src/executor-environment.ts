@@ -28,8 +28,6 @@ const kept: ReadonlySet<string> = new Set([
   // Tasks write into folders that their worker has made, so both must be the same HDFS user.
   "HADOOP_USER_NAME",
   // Fanfold's variables that hold no secrets: optimization switches and the modules of custom stores.
-  "FANFOLD_ANALYSIS",
-  "FANFOLD_KERNELS",
   "FANFOLD_OFF",
   "FANFOLD_STORES",
 ]);

@@ -4,14 +4,14 @@ import { scrubbedEnvironment, withoutOwnVariables } from "../src/executor-enviro
 const own = {
   PATH: "/bin",
   FANFOLD_TOKEN: "secret",
-  FANFOLD_KERNELS: "off",
+  FANFOLD_OFF: "kernels,generated-code",
   AWS_SECRET: "secret",
   LC_ALL: "C",
   HADOOP_USER_NAME: "etl",
 };
 
 test("user code on a cluster gets what programs need, what is named, and the switch for kernels", () => {
-  const usual = { PATH: "/bin", FANFOLD_KERNELS: "off", LC_ALL: "C", HADOOP_USER_NAME: "etl" };
+  const usual = { PATH: "/bin", FANFOLD_OFF: "kernels,generated-code", LC_ALL: "C", HADOOP_USER_NAME: "etl" };
   expect(scrubbedEnvironment(own)).toEqual(usual);
   expect(scrubbedEnvironment(own, ["AWS_SECRET", "FANFOLD_TOKEN"])).toEqual({
     ...usual,

@@ -177,7 +177,7 @@ function folded(pairs: readonly Pair[], fold: (a: never, b: never) => unknown): 
 }
 
 afterEach(() => {
-  env["FANFOLD_KERNELS"] = "on";
+  env["FANFOLD_OFF"] = "";
 });
 
 const anySetting = fc.record({
@@ -224,9 +224,9 @@ describe("what is emitted", () => {
           ...(boundaries === undefined ? {} : { boundaries }),
           ...(recordsMax === undefined ? {} : { recordsMax }),
         };
-        env["FANFOLD_KERNELS"] = "off";
+        env["FANFOLD_OFF"] = "kernels,generated-code";
         const expected = await collect(lists, whole);
-        env["FANFOLD_KERNELS"] = "on";
+        env["FANFOLD_OFF"] = "";
         const found = await collect(lists, whole);
         expect(found.partitions).toEqual(expected.partitions);
         expect(found.digest).toBe(expected.digest);
@@ -320,7 +320,7 @@ describe("what is emitted", () => {
           };
           const digests: string[] = [];
           for (const kernels of ["on", "off"]) {
-            env["FANFOLD_KERNELS"] = kernels;
+            env["FANFOLD_OFF"] = kernels === "off" ? "kernels,generated-code" : "";
             digests.push((await collect([emitted], setting)).digest);
           }
           expect(digests[0]).toBe(digests[1]);
@@ -328,7 +328,7 @@ describe("what is emitted", () => {
         { numRuns: 60 },
       )
       .finally(() => {
-        env["FANFOLD_KERNELS"] = "on";
+        env["FANFOLD_OFF"] = "";
       });
   });
 
@@ -351,10 +351,10 @@ describe("what is emitted", () => {
     );
     const digests: string[] = [];
     for (const kernels of ["on", "off"]) {
-      env["FANFOLD_KERNELS"] = kernels;
+      env["FANFOLD_OFF"] = kernels === "off" ? "kernels,generated-code" : "";
       digests.push((await collect([pairs], { combine: sum(), partitions: 2, memoryBytes: 1 << 26 })).digest);
     }
-    env["FANFOLD_KERNELS"] = "on";
+    env["FANFOLD_OFF"] = "";
     expect(digests[0]).toBe(digests[1]);
   });
 

@@ -128,7 +128,7 @@ async function rowsOf(
     return { rows: outputs["rows"]!, warnings: warnings.toSorted() };
   };
   const inColumns = await once(seed % 3 === 0 ? 200_000 : 8 * 2 ** 20);
-  vi.stubEnv("FANFOLD_KERNELS", "off");
+  vi.stubEnv("FANFOLD_OFF", "kernels,generated-code");
   deepStrictEqual(inColumns, await once(64 * 2 ** 20));
   return inColumns.rows.map(textOf);
 }

@@ -142,6 +142,6 @@ it.each(chosenSeeds)("give the rows, segments and counts of JavaScript (seed %i)
     return { rows, warnings, tasks };
   };
   const fast = await observed();
-  vi.stubEnv("FANFOLD_KERNELS", "off");
+  vi.stubEnv("FANFOLD_OFF", "kernels,generated-code");
   deepStrictEqual(fast, await observed());
 });

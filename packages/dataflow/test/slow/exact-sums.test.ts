@@ -17,7 +17,7 @@ beforeEach(() => {
   folder = makeFolder();
 });
 afterEach(() => {
-  env["FANFOLD_KERNELS"] = "on";
+  env["FANFOLD_OFF"] = "";
   folder.remove();
 });
 
@@ -96,7 +96,7 @@ test.each(Object.entries(reducers))("sums are exact however they are combined: %
     reduce,
   } as unknown as AnyJob);
   const property = fc.property(anyPairs, anyWay, async (pairs, { kernels, memoryBytes, cuts }) => {
-    env["FANFOLD_KERNELS"] = kernels;
+    env["FANFOLD_OFF"] = kernels === "off" ? "kernels,generated-code" : "";
     const bounds = [0, ...cuts.sort((a, b) => a - b), pairs.length];
     const splits = bounds.slice(1).map((end, index) => pairs.slice(bounds[index], end));
     const run = await runJob(job, join(folder.path, String(runs++)), { splits, partitions: 2, memoryBytes });
@@ -115,7 +115,7 @@ async function segmentOf(
   kernels: string,
   fold: object = { combine: sum(), reduce: sum() },
 ): Promise<{ readonly digest: string; readonly records: number; readonly spills: number }> {
-  env["FANFOLD_KERNELS"] = kernels;
+  env["FANFOLD_OFF"] = kernels === "off" ? "kernels,generated-code" : "";
   const workDir = join(folder.path, String(runs++));
   mkdirSync(workDir, { recursive: true });
   const parts = { name: "sums", input: textLines(), map() {}, ...fold };

@@ -49,7 +49,7 @@ it.each([
   expectEven(sizes, groups);
   // Without skipping, the sample would take two of the three partitions.
   expect(calls - groups).toBeLessThan(groups / 4);
-  vi.stubEnv("FANFOLD_KERNELS", "off");
+  vi.stubEnv("FANFOLD_OFF", "kernels,generated-code");
   expect((await sorted(aggregators, (rows) => rows, { splitRecords: 5_000 })).sizes).toEqual(sizes);
 });
 

@@ -28,7 +28,7 @@ fc.configureGlobal({ defaultSizeToMaxWhenMaxSpecified: true });
 /** Keys up to this size lie in their entries. */
 const inlineBytesMax = 16;
 // Also where all other tests do without.
-env["FANFOLD_KERNELS"] = "on";
+env["FANFOLD_OFF"] = "";
 
 const chooser = new PartitionChooser({}, 1, undefined);
 const kernel = new Kernel();

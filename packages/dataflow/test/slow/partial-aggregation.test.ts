@@ -31,7 +31,7 @@ beforeEach(() => {
   folder = makeFolder();
 });
 afterEach(() => {
-  env["FANFOLD_KERNELS"] = "on";
+  env["FANFOLD_OFF"] = "";
   folder.remove();
 });
 
@@ -68,7 +68,7 @@ const ways = ["on", "off"].flatMap((kernels) => [2 ** 11, 2 ** 23].map((bytes) =
 
 describe.each(ways)("with kernels %s and %d bytes", (kernels, memoryBytes) => {
   beforeEach(() => {
-    env["FANFOLD_KERNELS"] = kernels;
+    env["FANFOLD_OFF"] = kernels === "off" ? "kernels,generated-code" : "";
   });
 
   test.each([

@@ -99,7 +99,7 @@ describe("a function that modifies its row", () => {
 describe.each(["on", "off"])("with the analysis %s", (analysis) => {
   afterEach(() => void vi.unstubAllEnvs());
   const inOneTask: typeof run = (records, plan) => {
-    vi.stubEnv("FANFOLD_ANALYSIS", analysis);
+    vi.stubEnv("FANFOLD_OFF", analysis === "off" ? "analysis" : "");
     return run(records, plan, { splitRecords: records.length });
   };
   type Trip = { km: number; total?: number; at: { stop: number } };
@@ -467,7 +467,7 @@ describe.each(["on", "off"])("with the analysis %s", (analysis) => {
   });
 
   it("a counter in the plan starts again in each task, even behind a getter", async () => {
-    vi.stubEnv("FANFOLD_ANALYSIS", analysis);
+    vi.stubEnv("FANFOLD_OFF", analysis === "off" ? "analysis" : "");
     const { outputs } = await run(range(6), (rows) => {
       let count = 0;
       const ids = {

@@ -81,7 +81,7 @@ it.each(chosenSeeds)(
     ];
     const right = expected(table, kind, hasTwoKeys);
     for (const way of ways) {
-      vi.stubEnv("FANFOLD_KERNELS", random(4) === 0 ? "off" : "");
+      vi.stubEnv("FANFOLD_OFF", random(4) === 0 ? "kernels,generated-code" : "");
       const { outputs } = await run(table, plan, way);
       const got = (outputs["counts"] as Row[]).map(({ k, values, n }) => `${textOf([k, values])} ${n}`);
       expect(got.sort()).toEqual(right);
@@ -106,7 +106,7 @@ it.each([0, 1])(
       return { digests: outcomes.slice(0, 5).map(({ segment }) => segment!.digest), spills };
     };
     const [ample, tight] = [await once(64 * 2 ** 20), await once(20_000)];
-    vi.stubEnv("FANFOLD_KERNELS", "off");
+    vi.stubEnv("FANFOLD_OFF", "kernels,generated-code");
     const withoutKernels = await once(20_000);
     expect([ample.spills, tight.spills > 0]).toEqual([0, true]);
     expect([tight.digests, withoutKernels.digests]).toEqual([ample.digests, ample.digests]);

@@ -17,7 +17,7 @@ import { fileOf, type ReadRecord, rangeOf, recordsOf, temporaryFolder } from "..
 
 const folder = temporaryFolder();
 afterEach(() => {
-  env["FANFOLD_KERNELS"] = "on";
+  env["FANFOLD_OFF"] = "";
 });
 
 /** All records, by ranges cut at `cuts`, in blocks of `blockBytes`; or the code of the error. */
@@ -26,7 +26,7 @@ async function read(
   content: string | Uint8Array,
   { cuts = [] as readonly number[], blockBytes = 64, kernels = "on" } = {},
 ): Promise<ReadRecord[] | string> {
-  env["FANFOLD_KERNELS"] = kernels;
+  env["FANFOLD_OFF"] = kernels === "off" ? "kernels,generated-code" : "";
   const path = fileOf(folder, "input", content);
   const size = Buffer.byteLength(content);
   const ends = [...new Set([...cuts.filter((cut) => cut < size), size])].sort((a, b) => a - b);

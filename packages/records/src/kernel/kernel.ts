@@ -4,7 +4,7 @@
  *
  * Each `Kernel` is an instance of the module with its own memory. The WebAssembly code never allocates;
  * callers reserve memory with `allocate`, a bump allocator. Every kernel function has a fallback in
- * JavaScript, with which the tests compare it. So without WebAssembly, or with `FANFOLD_KERNELS=off`, jobs
+ * JavaScript, with which the tests compare it. So without WebAssembly, or with `FANFOLD_OFF=kernels`, jobs
  * are slower but have the same result.
  */
 

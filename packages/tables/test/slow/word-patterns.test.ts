@@ -9,7 +9,7 @@ import { sameEitherWay } from "../whole-jobs.js";
 
 const folder = temporaryFolder();
 afterEach(() => {
-  env["FANFOLD_KERNELS"] = "on";
+  env["FANFOLD_OFF"] = "";
 });
 
 /** One class of characters, repeated. */
@@ -107,7 +107,7 @@ describe("words by a pattern", () => {
     const sizes = fc.constantFrom(16, 17, 64, 65536);
     await fc.assert(
       fc.property(content, sizes, fc.boolean(), async (text, blockBytes, areOn) => {
-        env["FANFOLD_KERNELS"] = areOn ? "on" : "off";
+        env["FANFOLD_OFF"] = areOn ? "" : "kernels,generated-code";
         const path = fileOf(folder, "input", text);
         const found = await recordsOf(reader, [rangeOf(path, 0, Buffer.byteLength(text))], { blockBytes });
         expect(found).toEqual(matchesOf(pattern, text));
