@@ -126,7 +126,7 @@ describe.skipIf(!hasPostgres)("a write by key to PostgreSQL", () => {
     const copied = { jobId: "old", jobName: "old", output: "rows", params: {} };
     await expect(sink(options).check!(copied)).rejects.toThrow("not a copy");
     expect(() => sink({ ...options, newer: "extra" })).toThrow("keepEdits needs");
-    expect(sink({ keepEdits: true })).toMatchObject({ warnings: texts("keepEdits needs") });
+    expect(() => sink({ keepEdits: true })).toThrow("keepEdits needs");
     expect(stored()).toBe("1a 2b 3c 4d");
     expect((await run("SELECT id FROM t")).warnings).toEqual(texts("left alone 1 row"));
   });

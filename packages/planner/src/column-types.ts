@@ -16,7 +16,7 @@ import { unwrapped } from "./user-function.js";
 /**
  * How much is assumed about the user's functions. Each level assumes at least as much as the one before it.
  *
- * - `written`: the types that writers get. They decide the bytes of outputs, so they stay as released.
+ * - `written`: the types that writers get. They decide the bytes of outputs, so a change alters the columns that existing tables get.
  * - `certain`: also fields that a `map` with a block copies.
  * - `proved`: also `...row`, the rows of functions that cannot change them, and the fields of databases. Nothing is assumed yet.
  * - `kept`: no function changes its row, and `...row` copies it.

@@ -79,7 +79,7 @@ async function splitsOf(
   params: unknown,
 ): Promise<readonly Split[]> {
   const excludes = spec.out === null ? [] : [spec.out];
-  let listed = await splitsOfInputs(code, spec, { params, excludes });
+  const listed = await splitsOfInputs(code, spec, { params, excludes });
   const tasks = listed.map(({ length }, source) => {
     const reader = spec.plan.stages.find(
       ({ input }) => input.type === "splits" && (input.source ?? 0) === source,
@@ -87,14 +87,6 @@ async function splitsOf(
     // An input that no step reads has splits too, so they must be counted.
     return reader === undefined ? length : (summary.stages[reader.id]?.tasks ?? 0);
   });
-  if (spec.options.splitBytes === undefined && listed.some(({ length }, source) => length < tasks[source]!)) {
-    const options = { ...spec.options, splitBytes: (spec.options.keepsNumbers ? 84 : 33) * 1024 * 1024 };
-    // Before 0.10.0, the default size stopped growing there.
-    const small = await splitsOfInputs(code, { ...spec, options }, { params, excludes });
-    const wereSmall = (source: number): boolean =>
-      listed[source]!.length < tasks[source]! && small[source]!.length === tasks[source];
-    listed = listed.map((some, source) => (wereSmall(source) ? small[source]! : some));
-  }
   const splits = listed.flatMap((some, source) =>
     (spec.options.combinedInputs?.includes(source) ? combinedAsBefore(some, tasks[source]!) : some).map(
       (split) => ({ ...split, source }),

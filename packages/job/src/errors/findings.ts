@@ -6,6 +6,7 @@
  * call these functions.
  */
 
+import { areComparable, type DigestType, digestTypes } from "./upgrade-findings.js";
 import type { KeyType } from "../values/key-order.js";
 import type { WarningCode } from "../warning-codes.js";
 import { type Warning, withCode } from "../warning-list.js";
@@ -50,11 +51,8 @@ export type Observation = { readonly step: string } & (
       /** Set if the rows come from an outer join. */
       readonly isSparse?: true;
     }
-  /**
-   * For rows that another stage computes too: their count, the sum of their hashes, and that of the skipped records.
-   * Tasks of 0.6.0 and earlier reported `hashes`, which cover a sample of the rows.
-   */
-  | { readonly type: "rows" | "digest" | "skips" | "hashes"; readonly id: number }
+  /** For rows that another stage computes too: their count, the sum of their hashes, and that of the skipped records. */
+  | { readonly type: "rows" | DigestType | "skips"; readonly id: number }
 );
 
 /** How often each observation was made, keyed by the observation's JSON text. */
@@ -85,9 +83,8 @@ export function warningsOfStage(
   hasSkips: boolean,
 ): readonly Warning[] {
   // The rows may differ only in a field that one of the stages ignores, so the result can be right.
-  const differing =
-    differingStep(stage, others, "digest") ?? (hasSkips ? undefined : differingStep(stage, others, "hashes"));
-  const changed = differing === undefined ? [] : [notDeterministic(differing)];
+  const differing = digestTypes(hasSkips).flatMap((type) => differingStep(stage, others, type) ?? []);
+  const changed = differing.slice(0, 1).map(notDeterministic);
   const nulls = countedOf(stage, "nullMatches").map(
     ({ step }) =>
       `${step} pairs rows whose key is or contains null; in SQL such keys match nothing. Drop them with filter(), or use joinOn().`,
@@ -124,14 +121,11 @@ export function errorOfStage(
 function differingStep(
   stage: ObservedStage,
   others: () => readonly ObservedStage[],
-  type: "rows" | "digest" | "hashes",
+  type: "rows" | DigestType,
 ): string | undefined {
   const own = countedOf(stage, type);
   for (const other of own.length === 0 ? [] : others()) {
-    if (type === "hashes" && String(stage.pieces) !== String(other.pieces)) continue;
-    // After an upgrade, a stage may have tasks of both kinds.
-    const rival = type === "digest" ? "hashes" : "digest";
-    if (type !== "rows" && [stage, other].some((each) => countedOf(each, rival).length > 0)) continue;
+    if (type !== "rows" && !areComparable(type, [stage, other], countedOf)) continue;
     const theirs = countedOf(other, type);
     const differing = own.find(
       ({ id, count }) =>

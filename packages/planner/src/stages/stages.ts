@@ -72,16 +72,10 @@ class StageList {
     this.#keepTwiceAfter(drawing);
   }
 
-  /**
-   * A smaller sample moves rows to other part files, on which a released job that sets its number of partitions may rely. No
-   * released job has a `repartition`.
-   */
   #sparesCalls(draft: Draft): boolean {
-    const { setsPartitions, needed, steps } = this.#graph;
-    const keepsFiles = setsPartitions && !needed.some((id) => steps[id]!.type === "repartition");
     // A sample leaves rows out only after the head.
     const within = draft.within.filter((id) => id !== draft.head);
-    return !keepsFiles && this.#layout.callsCostly({ ...draft, within });
+    return this.#layout.callsCostly({ ...draft, within });
   }
 
   /**
