@@ -50,7 +50,9 @@ describe.skipIf(!hasPython(["duckdb"], "dictionary columns"))("a pipeline on dic
     ]);
     for (const kernels of ["on", "off"]) {
       const words = ["run", job, ...inputs, "--out", join(dir, kernels), "--memory", "8M", "--quiet"];
-      expect(await fanfold(words, { env: { FANFOLD_OFF: kernels === "off" ? "kernels,generated-code" : "" } })).toMatchObject({
+      expect(
+        await fanfold(words, { env: { FANFOLD_OFF: kernels === "off" ? "kernels,generated-code" : "" } }),
+      ).toMatchObject({
         exitCode: 0,
         // The function of `moved` modifies its days, so they lose their type.
         stderr: expect.stringMatching(/^warning: The days in "day" are written as times.*\n$/),

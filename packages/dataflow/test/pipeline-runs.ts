@@ -20,7 +20,6 @@ export interface PipelineRunOptions {
   readonly skipBadRecords?: number;
   readonly skipsRecords?: boolean;
   readonly recomputesAll?: boolean;
-  readonly setsPartitions?: boolean;
   readonly isInTest?: boolean;
   readonly sourceBytes?: readonly number[];
   readonly rules?: readonly Rule[];

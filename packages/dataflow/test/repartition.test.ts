@@ -78,7 +78,7 @@ describe("the sample of a sort", () => {
       const { outputs, outcomes } = await run(
         range(600),
         (rows) => ({ sorted: (isSpread ? rows.repartition() : rows).map(score).sortBy("down", (n) => -n) }),
-        { partitions: 4, recomputesAll: true, setsPartitions: isSpread },
+        { partitions: 4, recomputesAll: true },
       );
       expect(outputs).toEqual({ sorted: range(600).reverse() });
       expect(calls).toBe(660);
@@ -86,13 +86,4 @@ describe("the sample of a sort", () => {
         expect(Math.abs(metrics.recordsIn! - 150)).toBeLessThan(20);
     },
   );
-
-  it("takes all rows of a small input if the job sets its partitions, so that its files are those of the releases", async () => {
-    const score = (n: number): number => Int32Array.of(7 * n)[0]! % 24;
-    const { outcomes } = await run(range(24), (rows) => ({ sorted: rows.sortBy("score", score) }), {
-      partitions: 4,
-      setsPartitions: true,
-    });
-    expect(outcomes.slice(-4).map(({ metrics }) => metrics.recordsIn)).toEqual([6, 6, 6, 6]);
-  });
 });

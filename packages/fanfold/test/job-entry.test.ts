@@ -4,7 +4,8 @@ import { afterEach, expect, it } from "vitest";
 
 const engine = Symbol.for("fanfold.chains");
 let loads = 0;
-const load = (): Promise<unknown> => import(`${new URL("../dist/bundle/job-entry.js", import.meta.url)}?${loads++}`);
+const load = (): Promise<unknown> =>
+  import(`${new URL("../dist/bundle/job-entry.js", import.meta.url)}?${loads++}`);
 
 afterEach(provideChains);
 

@@ -66,6 +66,7 @@ export {
   rowsBehind,
   type TableBasis,
 } from "./basis.js";
+export { bundleFormat, checkEngine } from "./bundle-format.js";
 export {
   type CallCounts,
   type CallLease,
@@ -97,7 +98,6 @@ export {
   reducersMax,
   type TaskContext,
 } from "./definition.js";
-export { bundleFormat, checkEngine } from "./bundle-format.js";
 export { chainOf, describeThrown, missingModuleAdvice } from "./errors/describe-thrown.js";
 export { clearlyLacks, type DiskNeed, diskAdvice, sizeText } from "./errors/disk-advice.js";
 export {
@@ -426,6 +426,9 @@ export {
   sinkWarner,
   withHiddenFields,
 } from "./transactional-sink.js";
+export { serveStoredBundles } from "./upgrade-bundles.js";
+export { skippedFor } from "./upgrade-sinks.js";
+export { type StoredWarning, warningOf } from "./upgrade-warnings.js";
 export { hasFields, hasToJson, isBuiltInValue } from "./values/built-in-values.js";
 export { copyOf, fieldsBesideElements } from "./values/copy-of.js";
 export { Decimal, hasDecimal } from "./values/decimal.js";
@@ -494,6 +497,3 @@ export {
   refusalOf,
   type WarningOptions,
 } from "./warning-policy.js";
-export { serveStoredBundles } from "./upgrade-bundles.js";
-export { skippedFor } from "./upgrade-sinks.js";
-export { type StoredWarning, warningOf } from "./upgrade-warnings.js";

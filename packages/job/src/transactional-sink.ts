@@ -6,10 +6,10 @@ import type { SourceContext, SourceSpec } from "./formats/format.js";
 import type { MergeCounts } from "./formats/merge-options.js";
 import type { SkippedInput } from "./formats/skipped-input.js";
 import type { MarkStep } from "./marks.js";
+import { upgradeExtension } from "./upgrade-sinks.js";
+import { warningOf } from "./upgrade-warnings.js";
 import type { WarningCode } from "./warning-codes.js";
 import type { Warn } from "./warning-list.js";
-import { warningOf } from "./upgrade-warnings.js";
-import { upgradeExtension } from "./upgrade-sinks.js";
 
 /** Identifies the commit that a step belongs to. It is the same when a step is repeated, and unique to the job. */
 export interface SinkTransaction {

@@ -3,8 +3,7 @@ import type { WarningCode } from "./warning-codes.js";
 
 /** A warning in a message, a log, a cache or a bundle. */
 export type StoredWarning =
-  | string
-  | { readonly code?: string | undefined; readonly text: string; readonly topic?: string | undefined };
+  string | { readonly code?: string | undefined; readonly text: string; readonly topic?: string | undefined };
 
 export function warningOf(stored: StoredWarning): {
   readonly code: WarningCode;

@@ -11,7 +11,6 @@ import {
   type Source,
   type SourceSpec,
   type SplitsContext,
-  sourceColumns,
   warned,
   warnJob,
 } from "@fanfold/job";
@@ -117,14 +116,6 @@ export function kafka(options: GivenOptions): Source<unknown> {
   });
   const json = lines.reader as NonNullable<MessageFormat["json"]>;
   const reading: Reading = { topic, envPrefix, as, skipLost };
-  // Only a release that does not know `messages` calls it.
-  const read = (): never => {
-    throw new FanfoldError(
-      "JOB_INVALID",
-      "kafka() needs Fanfold 0.10.0 or later, and this command or worker has an older version.",
-    );
-  };
-  if (as === "values") Object.defineProperty(read, sourceColumns, { value: json.fields });
   return {
     reader: {
       kind: "source",

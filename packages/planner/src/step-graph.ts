@@ -32,8 +32,6 @@ export interface PlanHints {
   readonly isIncremental?: boolean | undefined;
   /** Whether bad rows are skipped and saved. */
   readonly skipsRecords?: boolean | undefined;
-  /** Whether the job or its options set the number of partitions. */
-  readonly setsPartitions?: boolean | undefined;
   /** Whether the plan serves later runs too, as in a schedule. Their parameters may have other values. */
   readonly isRepeated?: boolean | undefined;
 }
@@ -49,7 +47,6 @@ export class StepGraph {
   readonly earlier: readonly Stage[];
   readonly isIncremental: boolean;
   readonly skipsRecords: boolean;
-  readonly setsPartitions: boolean;
   readonly isRepeated: boolean;
   readonly top: BundledFunctions;
   /** The steps that the outputs depend on, in ascending order. */
@@ -69,7 +66,6 @@ export class StepGraph {
       earlier = [],
       isIncremental = false,
       skipsRecords = false,
-      setsPartitions = false,
       isRepeated = false,
     }: PlanHints = {},
   ) {
@@ -80,7 +76,6 @@ export class StepGraph {
     this.mayStoreForSort = mayStoreForSort;
     this.isIncremental = isIncremental;
     this.skipsRecords = skipsRecords;
-    this.setsPartitions = setsPartitions;
     this.isRepeated = isRepeated;
     this.top = new TopFunctions(bundle);
     this.sourceBytes = sourceBytes;

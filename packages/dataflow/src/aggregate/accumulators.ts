@@ -3,7 +3,14 @@
  * composite aggregator, and encodes a group for the shuffle as the states of its parts in order.
  */
 
-import { type Aggregator, type AggregatorPart, aggregatorFacts, FanfoldError, isComposition, partsOf } from "@fanfold/job";
+import {
+  type Aggregator,
+  type AggregatorPart,
+  aggregatorFacts,
+  FanfoldError,
+  isComposition,
+  partsOf,
+} from "@fanfold/job";
 import type { ValueEncoder } from "@fanfold/records";
 import { seekValue, statesMark } from "@fanfold/records";
 import { type Accumulator, BuiltInStates, type CellKind, type TaskRoom } from "./accumulator.js";
@@ -84,7 +91,8 @@ export class Accumulators {
   /** Merges into a group an aggregator state that `write` has encoded. */
   merge(group: number, bytes: Buffer, start: number, end: number): void {
     const { parts } = this;
-    if (bytes[start] !== statesMark) throw new FanfoldError("INTERNAL", "a shuffled value is no state of an aggregator");
+    if (bytes[start] !== statesMark)
+      throw new FanfoldError("INTERNAL", "a shuffled value is no state of an aggregator");
     seekValue(start + 1, end);
     for (let i = 0; i < parts.length; i++) parts[i]!.merge(group, bytes);
   }

@@ -14,11 +14,11 @@ import { drainMs, errorOfCall, isAnswered } from "./call-outcomes.js";
 import type { Caller, CallRow, Settled } from "./caller.js";
 import type { Demand, Flow, FlowNode } from "./flow.js";
 import { KeyedResults } from "./keyed-results.js";
-import { earlierResultOf } from "./upgrade-keys.js";
 import { asUser, openCaller } from "./open-caller.js";
 import { RowQueue } from "./row-queue.js";
 import { TaskJournal } from "./task-journal.js";
 import { twinOutcome } from "./twin-outcome.js";
+import { earlierResultOf } from "./upgrade-keys.js";
 import { UsedKeys } from "./used-keys.js";
 
 interface Row extends CallRow {

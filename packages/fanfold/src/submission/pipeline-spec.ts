@@ -70,7 +70,6 @@ export async function pipelinePart(
     isIncremental,
     isRepeated,
     skipsRecords,
-    setsPartitions,
     earlier: earlier?.stages,
     bundle: new TextDecoder().decode(bundle),
   };

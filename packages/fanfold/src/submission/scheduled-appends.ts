@@ -9,7 +9,8 @@ import { identityOf } from "./run-identity.js";
 /** Marks an appending schedule with an empty key, if all its outputs can take one. The leader fills it in for each run. */
 export function withKey(spec: JobSpec, code: Compiled): JobSpec {
   // `identityOf` judges custom sinks.
-  if (!appends(spec) || Object.values(code.sinks).some((sink) => extensionOf(sink)?.commitsInBatches)) return spec;
+  if (!appends(spec) || Object.values(code.sinks).some((sink) => extensionOf(sink)?.commitsInBatches))
+    return spec;
   try {
     const { once } = identityOf(code, { ...spec.options, once: spec.name });
     return { ...spec, options: { ...spec.options, once: { ...once!, key: "" } } };

@@ -10,9 +10,13 @@ export function unguessedFieldFinder(
   { names }: GuessedSpec,
   reads: readonly string[] | undefined,
 ): Finder | undefined {
-  if (reads !== undefined && !fields.some(({ name, nested }) => nested && reads.includes(name))) return undefined;
+  if (reads !== undefined && !fields.some(({ name, nested }) => nested && reads.includes(name)))
+    return undefined;
   // The names include the partition columns.
-  return finderAmong([...names.map((name) => [name, {}] as const), ...fields.map((field) => [field.name, field] as const)]);
+  return finderAmong([
+    ...names.map((name) => [name, {}] as const),
+    ...fields.map((field) => [field.name, field] as const),
+  ]);
 }
 
 function finderAmong(fields: readonly (readonly [name: string, part: Part])[]): Finder {

@@ -6,12 +6,12 @@
  * call these functions.
  */
 
-import { areComparable, type DigestType, digestTypes } from "./upgrade-findings.js";
 import type { KeyType } from "../values/key-order.js";
 import type { WarningCode } from "../warning-codes.js";
 import { type Warning, withCode } from "../warning-list.js";
 import type { ErrorReport } from "./fanfold-error.js";
 import { nearestName } from "./option-names.js";
+import { areComparable, type DigestType, digestTypes } from "./upgrade-findings.js";
 
 /** A fact that a task reports about its data. `step` is the text that names the step in a message. */
 export type Observation = { readonly step: string } & (

@@ -167,7 +167,13 @@ function readerOf(
   const cells = { decimal, nulls, currency, longNumbers, unquotedEscapes, ...quotingOf(options) };
   const told = { delimiter, ...rows, ...cells, fields };
   const isMultiline = multiline ?? true;
-  return { kind: "csv", header: header ?? true, isMultiline, ...decodingOf("csv", options), ...withoutUndefined(told) };
+  return {
+    kind: "csv",
+    header: header ?? true,
+    isMultiline,
+    ...decodingOf("csv", options),
+    ...withoutUndefined(told),
+  };
 }
 
 function writerOf(options: CsvOptions, dates: DateColumns | undefined): CsvWriterSpec {

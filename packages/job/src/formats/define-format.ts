@@ -67,6 +67,16 @@ export function defineFormat<T>(definition: FormatDefinition<T>): Partial<Reader
     ...(read === undefined ? {} : { reader: { kind: "own", name, read } }),
     ...(write === undefined
       ? {}
-      : { writer: { kind: "own", name, extension, head, tail, write, ...compressionPart("defineFormat", definition) } }),
+      : {
+          writer: {
+            kind: "own",
+            name,
+            extension,
+            head,
+            tail,
+            write,
+            ...compressionPart("defineFormat", definition),
+          },
+        }),
   };
 }

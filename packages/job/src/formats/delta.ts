@@ -144,7 +144,9 @@ export function delta(options: GivenOptions = {}): Reader<unknown> & Writer {
 function upkeepOf({ compact, vacuum }: GivenOptions): Partial<TableKind> {
   if (typeof (compact ?? false) !== "boolean") throw formatInvalid("delta: compact must be true or false");
   if (vacuum !== undefined && !Number.isFinite(msOfDuration(vacuum)))
-    throw formatInvalid('delta: vacuum must be the time to keep old versions, with a unit, such as "7d" or "12h"');
+    throw formatInvalid(
+      'delta: vacuum must be the time to keep old versions, with a unit, such as "7d" or "12h"',
+    );
   return {
     ...(compact && { compacts: true }),
     ...(vacuum !== undefined && { vacuumMs: msOfDuration(vacuum) }),
@@ -155,7 +157,8 @@ function upsertOf(options: GivenOptions, fields: readonly ColumnSpec[]): UpsertS
   const { newer, deleteIf, maxDeleted } = options;
   const [mode, problem] = [mergeModeOf(options), mergeOptionsProblem(options)];
   if (problem !== undefined) throw formatInvalid(`delta: ${problem}`);
-  if (mode !== "sync" && options.keepIfSkipped !== undefined) throw formatInvalid("delta: keepIfSkipped needs sync");
+  if (mode !== "sync" && options.keepIfSkipped !== undefined)
+    throw formatInvalid("delta: keepIfSkipped needs sync");
   if (mode === undefined && options.upsert === undefined) {
     if (newer === undefined && deleteIf === undefined) return undefined;
     throw formatInvalid('delta: newer and deleteIf need a key, as in upsert: ["id"]');

@@ -1,7 +1,7 @@
 import { type OptionNames, warned } from "../errors/option-names.js";
 import type { ParquetSpec, Reader, Writer } from "./format.js";
-import { type ColumnRecord, columnSpecs, type NestedColumns } from "./schema.js";
 import { formatInvalid } from "./format-invalid.js";
+import { type ColumnRecord, columnSpecs, type NestedColumns } from "./schema.js";
 import { writtenTypes } from "./written-types.js";
 
 export interface ParquetOptions<F extends NestedColumns> {

@@ -27,11 +27,7 @@ export function textLines(options: TextOptions & CompressionOption = {}): Reader
   return {
     reader: { kind: "textLines", ...decodingOf("textLines", options) },
     writer: { kind: "textLines", ...compressionPart("textLines", options) },
-    ...warned(
-      "textLines",
-      options,
-      { ...textOptions, compression: [] },
-    ),
+    ...warned("textLines", options, { ...textOptions, compression: [] }),
   };
 }
 

@@ -8,6 +8,7 @@ export function writtenTypes(
   { fields, types }: { readonly fields?: NestedColumns; readonly types?: NestedColumns },
 ): { readonly planned?: readonly ColumnSpec[] } {
   if (types === undefined) return {};
-  if (fields !== undefined) throw formatInvalid(`${format}: types cannot be used with fields, which declares all columns`);
+  if (fields !== undefined)
+    throw formatInvalid(`${format}: types cannot be used with fields, which declares all columns`);
   return { planned: columnSpecs(format, types).map((column) => ({ ...column, isOptional: true })) };
 }

@@ -53,15 +53,9 @@ export interface AsyncOptions<T, R = undefined, S = Readonly<Record<never, never
    */
   readonly cache?:
     | { readonly version: string; readonly key?: (row: T) => unknown; readonly confirmed?: string | true }
-    // biome-ignore lint/suspicious/noExplicitAny: programs of 0.3.0 read `version` as a string that is always there
-    | { readonly version?: any; readonly key: (row: T) => unknown; readonly confirmed?: string | true };
+    | { readonly version?: string; readonly key: (row: T) => unknown; readonly confirmed?: string | true };
   /** Values of earlier steps, for `context.side`. */
   readonly side?: S;
-}
-
-/** Checks the `version` of a cache with a `key`, which `AsyncOptions` cannot. */
-export interface TextVersion {
-  readonly cache?: { readonly version?: string; readonly key?: unknown; readonly confirmed?: unknown };
 }
 
 /** How `mapBatches` calls its function. */

@@ -11,7 +11,7 @@ import type { PivotOf } from "../aggregators/row-results.js";
 import type { AnyJob, OutputPair } from "../definition.js";
 import type { ResourceNeeds } from "../resources.js";
 import type { StepKey } from "../values/key.js";
-import type { AsyncOptions, BatchOptions, CallContext, TextVersion } from "./async-steps.js";
+import type { AsyncOptions, BatchOptions, CallContext } from "./async-steps.js";
 import type { BranchRows, BranchTests, SplitBy, SplitOptions } from "./branches.js";
 import type { Extended, Flat, NewNames, OfKnownFields, Renamed, StepOptions, Verdict } from "./flat-rows.js";
 import type { Fitted, FittedRow, KeysNamed, NamedKeys } from "./grouped-rows.js";
@@ -65,7 +65,7 @@ export interface Rows<T> extends Planned, Runnable<T>, CountingSteps, SummarySte
   mapAsync<U, R = undefined, S extends Sides = NoSides, E = never>(
     name: string,
     f: (row: T, context: CallContext<R, Given<S>>) => U | PromiseLike<U>,
-    options?: AsyncOptions<T, R, S, E> & TextVersion,
+    options?: AsyncOptions<T, R, S, E>,
   ): Rows<U | NoInfer<E>>;
   /**
    * Works like `mapAsync`, but `f` gets up to `size` rows and returns one result for each, in the same order. If `f` begins with
@@ -79,7 +79,7 @@ export interface Rows<T> extends Planned, Runnable<T>, CountingSteps, SummarySte
   mapBatches<U, R = undefined, S extends Sides = NoSides, E = never>(
     name: string,
     f: (rows: T[], context: CallContext<R, Given<S>>) => readonly U[] | PromiseLike<readonly U[]>,
-    options: BatchOptions<T, R, S, E> & TextVersion,
+    options: BatchOptions<T, R, S, E>,
   ): Rows<U | NoInfer<E>>;
   /**
    * Keeps the rows for which `f` gives a truthy value. A type guard narrows the type of the rows.

@@ -1,8 +1,8 @@
 /** Makes a pipeline of a job file whose default export is a chain, an object of chains, or a function that returns those. */
 import {
   type AnyPipeline,
-  checkPipeline,
   bundleFormat,
+  checkPipeline,
   FanfoldError,
   hashOf,
   type InputSpec,

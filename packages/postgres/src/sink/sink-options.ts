@@ -110,6 +110,9 @@ function problemOf(options: PostgresSinkOptions): string | undefined {
   const key = mode === undefined || options[mode] === true ? ["primary"] : [options[mode]].flat();
   if (key.length === 0 || key.some((column) => typeof column !== "string"))
     return `${mode} must be true, or name the key, as in ["id"]`;
+  // A sink without a key replaces rows with `replace`, or with a run's partition.
+  if (options.keepIfSkipped !== undefined && (mode ?? "sync") !== "sync")
+    return `keepIfSkipped cannot be used with ${mode}`;
   if (replace === true && (mode === "update" || mode === "sync"))
     return `${mode} cannot be used with replace`;
   const given = [...[newer].flat(), deleteIf].filter((name) => name !== undefined);
@@ -123,7 +126,7 @@ function problemOf(options: PostgresSinkOptions): string | undefined {
     : undefined;
 }
 
-export function editsProblemOf(options: PostgresSinkOptions): string | undefined {
+function editsProblemOf(options: PostgresSinkOptions): string | undefined {
   const { keepEdits = false, replace, newer } = options;
   if (typeof keepEdits !== "boolean") return "keepEdits must be true or false";
   return keepEdits && ((mergeModeOf(options) === undefined && replace !== true) || newer !== undefined)
@@ -131,7 +134,7 @@ export function editsProblemOf(options: PostgresSinkOptions): string | undefined
     : undefined;
 }
 
-export function batchProblemOf(options: PostgresSinkOptions): string | undefined {
+function batchProblemOf(options: PostgresSinkOptions): string | undefined {
   const { commitEvery, replace, addColumns } = options;
   if (commitEvery === undefined) return undefined;
   if (!Number.isSafeInteger(commitEvery) || commitEvery < 1)

@@ -57,9 +57,7 @@ import { rowStream } from "./row-stream.js";
 import { checkRun, withPartition } from "./run-options.js";
 import { warningsOf } from "./safeguards.js";
 import {
-  batchProblemOf,
   checkOptions,
-  editsProblemOf,
   optionNames,
   type PostgresSinkOptions,
 } from "./sink-options.js";
@@ -87,9 +85,6 @@ export function postgresSink(options: PostgresSinkOptions): TransactionalSink<Po
   checkServer("postgresSink", options);
   const warnings = warned("postgresSink", options, optionNames, oddOptions(options));
   checkOptions(options);
-  // A sink without a key replaces rows with `replace`, or with a run's partition.
-  if (options.keepIfSkipped !== undefined && (mergeModeOf(options) ?? "sync") !== "sync")
-    throw new FanfoldError("JOB_INVALID", "postgresSink: keepIfSkipped cannot be used with update or upsert");
   const sink = new PostgresSink(options);
   const extension: SinkExtension = {
     open: (transaction, loadsFiles) => sink.stateOf(transaction, loadsFiles),

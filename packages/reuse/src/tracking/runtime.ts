@@ -9,9 +9,7 @@ import { valueOfVariable } from "./variables.js";
 export function runtimeOf(packages: readonly string[]): string {
   // `PluralRules` reports the default locale too, and loads much less data than `DateTimeFormat`.
   const { locale } = new Intl.PluralRules().resolvedOptions();
-  const settings = ["TZ", "NODE_OPTIONS", "FANFOLD_OFF"].map(
-    valueOfVariable,
-  );
+  const settings = ["TZ", "NODE_OPTIONS", "FANFOLD_OFF"].map(valueOfVariable);
   const { versions, platform, arch } = process;
   return digestOf(
     JSON.stringify([engineBuild(), versions, platform, arch, timeZone(), locale, settings, packages]),
