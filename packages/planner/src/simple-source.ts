@@ -2,7 +2,7 @@
  * A date or a nested field that a function reads keeps its planned type only if the function's source is *simple*. These
  * lists decide the bytes of outputs, so they stay as released, however much the analysis of effects can prove.
  */
-import { type AnyNode, assignedBy, calledName, declarationsOf, nodesOf, perFunction } from "./syntax-tree.js";
+import { type AnyNode, assignedBy, calledName, declarationsOf, disposes, nodesOf, perFunction } from "./syntax-tree.js";
 import type { UserFunction } from "./user-function.js";
 
 const otherSyntax =
@@ -25,6 +25,7 @@ export const hasSimpleSource: (f: UserFunction) => boolean = perFunction((tree) 
     return start < (tree.params[1] ?? tree.body).start || start >= tree.body.start;
   };
   return nodes.every((node) => {
+    if (disposes(node)) return false;
     if (otherSyntax.test(node.type)) return node.type === "ArrowFunctionExpression" && given.has(node);
     if (!("callee" in node)) return assignedBy(node).every((target) => declarations.has(target));
     const [{ callee }, name] = [node, calledName(node.callee)];

@@ -90,6 +90,12 @@ export function assignedBy(node: AnyNode): readonly AnyNode[] {
   return assigns && node.left.type !== "VariableDeclaration" ? leavesOf(node.left) : [];
 }
 
+/** Whether a node declares a variable with `using`, which calls a method of its value at the end of the block. */
+export function disposes(node: AnyNode): boolean {
+  if (node.type === "ForOfStatement") return disposes(node.left);
+  return node.type === "VariableDeclaration" && node.kind.endsWith("using");
+}
+
 /** Returns the variables and fields of a pattern. */
 export function leavesOf(pattern: AnyNode): readonly AnyNode[] {
   if (pattern.type === "Identifier" || pattern.type === "MemberExpression") return [pattern];

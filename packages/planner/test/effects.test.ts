@@ -145,3 +145,20 @@ it("gives up on helpers whose calls multiply, or nest deeply", () => {
     expect(effectsOf(`f${count}(row)`, `var f0 = (x) => 1; ${chain.join("")}`).modifies).toBe("unknown");
   }
 });
+
+it.each(["{ using own = guard; return 1; }", "{ for (using own of [guard]); return 1; }"])(
+  "gives up on the hidden call in %s",
+  (body) => {
+    const top = "var calls = 0, guard = {}; guard[Symbol.dispose] = () => calls++;";
+    expect(effectsOf(body, top)).toMatchObject({ hasState: "unknown", acts: "unknown" });
+  },
+);
+
+it.each([
+  ["set(id, 1)", "unknown"],
+  ["getOrInsert(id, 1)", "unknown"],
+  ["getOrInsertComputed(id, String)", "unknown"],
+  ["get(id)", "cannot"],
+])("tells whether a map's size may differ between calls if another function calls %s: %s", (call, draws) => {
+  expect(effectsOf("seen.size", `var seen = new Map(); function note(id) { seen.${call}; }`).draws).toBe(draws);
+});

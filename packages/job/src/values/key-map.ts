@@ -22,6 +22,15 @@ export class KeyMap extends Map<unknown, unknown> {
     return super.get(this.#known(key));
   }
 
+  override getOrInsert(key: unknown, value: unknown): unknown {
+    return this.getOrInsertComputed(key, () => value);
+  }
+
+  override getOrInsertComputed(key: unknown, compute: (key: unknown) => unknown): unknown {
+    if (!this.has(key)) this.set(key, compute(key));
+    return this.get(key);
+  }
+
   override has(key: unknown): boolean {
     return super.has(this.#known(key));
   }

@@ -30,9 +30,8 @@ export const globals: RegExp = anyOf(
 export function changedBy(node: AnyNode): readonly AnyNode[] {
   if (node.type !== "CallExpression" || node.callee.type !== "MemberExpression") return assignedBy(node);
   if (writesArgument.test(calledName(node.callee))) return node.arguments.slice(0, 1);
-  return writingMethods.test(nameOf(node.callee.property, node.callee.computed) ?? "")
-    ? [node.callee.object]
-    : [];
+  const name = nameOf(node.callee.property, node.callee.computed) ?? "";
+  return writingMethods.test(name) || name.startsWith("getOrInsert") ? [node.callee.object] : [];
 }
 
 const primitive: Model = () => [];

@@ -6,6 +6,7 @@
 import {
   type AnyNode,
   calledName,
+  disposes,
   type FunctionNode,
   forEachChild,
   leavesOf,
@@ -186,6 +187,7 @@ export class Interpreter {
   /** Runs a statement, or an expression that gives a primitive. It returns a value only for unknown syntax. */
   #statement(node: AnyNode, frame: Frame): Value | undefined {
     const [heap, value] = [this.#heap, (child?: AnyNode | null): Value => this.#value(child, frame)];
+    if (disposes(node)) this.#unknown();
     if (node.type === "BinaryExpression") {
       const [left, right] = [value(node.left), value(node.right)];
       if (/^[=!]==$/.test(node.operator)) this.#notes?.compare(left, right);
