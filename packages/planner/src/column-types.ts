@@ -28,8 +28,7 @@ const found = new WeakMap<PipelineSteps, readonly ColumnTypes[]>();
 
 /** Returns the fields whose types are known. Any of them may be missing from a row. */
 export function columnsOfStep(pipeline: PipelineSteps, id: number): readonly ColumnSpec[] {
-  const all = found.get(pipeline) ?? typesOfAll(pipeline, "written");
-  found.set(pipeline, all);
+  const all = found.getOrInsertComputed(pipeline, () => typesOfAll(pipeline, "written"));
   return [...all[id]!].map(([name, type]) => ({ name, ...type, isOptional: true }));
 }
 

@@ -54,7 +54,7 @@ export function outerUsesOf(text: string): OuterUses | undefined {
         const text = textOf(value);
         if (text !== undefined) return `"${text}`;
         const named = value && (declarations.get(value) ?? (captured.has(value) ? nameOf(value) : undefined));
-        if (named) return numbers.get(named) ?? numbers.set(named, numbers.size).get(named);
+        if (named) return numbers.getOrInsert(named, numbers.size);
         return typeof value === "bigint" ? `${value}n` : value;
       });
     },

@@ -18,11 +18,8 @@ export function perFunction<T>(compute: (tree: FunctionNode | undefined) => T): 
   return (f) => {
     const text = Function.prototype.toString.call(f);
     if (trees.size >= textsMax) trees.clear();
-    if (!trees.has(text)) trees.set(text, parsed(text));
-    const tree = trees.get(text);
-    if (tree === undefined) return compute(undefined);
-    if (!results.has(tree)) results.set(tree, compute(tree));
-    return results.get(tree) as T;
+    const tree = trees.getOrInsertComputed(text, parsed);
+return tree === undefined ? compute(undefined) : results.getOrInsertComputed(tree, compute);
   };
 }
 
@@ -192,7 +189,7 @@ export class TopFunctions {
   valueNamed(name: string): AnyNode | undefined {
     const { engine, users } = this.#parts;
     const value = this.#valuesIn(users).get(name);
-    const word = `${name.replaceAll("$", "\\$")}(?![\\w$])`;
+    const word = `${RegExp.escape(name)}(?![\\w$])`;
     if (value === undefined) {
       const isEngines = new RegExp(`^(?:var|(?:async )?function\\*?) ${word}`, "m").test(engine);
       return isEngines ? this.#valuesIn(this.#source).get(name) : undefined;
@@ -237,8 +234,7 @@ export class TopFunctions {
   }
 
   #valuesIn(source: string): ReadonlyMap<string, AnyNode> {
-    if (!this.#values.has(source)) this.#values.set(source, this.#found(source));
-    return this.#values.get(source)!;
+    return this.#values.getOrInsertComputed(source, () => this.#found(source));
   }
 
   #found(source: string): ReadonlyMap<string, AnyNode> {

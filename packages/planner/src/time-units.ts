@@ -55,9 +55,7 @@ export function timeUnitsOf(pipeline: PipelineSteps, output: string): ReadonlyMa
 }
 
 function typesOfStep(pipeline: PipelineSteps, of: number): ReadonlyMap<string, FieldType> {
-  const all = found.get(pipeline) ?? typesOfAll(pipeline, "proved");
-  found.set(pipeline, all);
-  return all[of]!;
+  return found.getOrInsertComputed(pipeline, () => typesOfAll(pipeline, "proved"))[of]!;
 }
 
 function unitsRead({ sources }: PipelineSteps): readonly ExactTimeType[] {

@@ -182,9 +182,7 @@ function computesWithText(field: string, { origin }: TracedType): string {
 const found = new WeakMap<PipelineSteps, readonly Trap[]>();
 
 export function trapsOf(pipeline: PipelineSteps): readonly Trap[] {
-  const all = found.get(pipeline) ?? search(pipeline);
-  found.set(pipeline, all);
-  return all;
+  return found.getOrInsertComputed(pipeline, search);
 }
 
 /** Spares most steps the analysis. */

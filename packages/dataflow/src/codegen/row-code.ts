@@ -287,9 +287,7 @@ export function columnLoops(operator: Operator): (batch: ColumnBatch) => ColumnL
   let last: { readonly batch: ColumnBatch; readonly loop: ColumnLoop | undefined } | undefined;
   return (batch) => {
     if (last?.batch === batch) return last.loop;
-    const layout = layoutOf(batch);
-    if (!loops.has(layout)) loops.set(layout, columnLoop(batch, operator));
-    last = { batch, loop: loops.get(layout) };
+    last = { batch, loop: loops.getOrInsertComputed(layoutOf(batch), () => columnLoop(batch, operator)) };
     return last.loop;
   };
 }

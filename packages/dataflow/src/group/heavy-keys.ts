@@ -76,14 +76,10 @@ function heaviest(slice: SegmentSlice, partition: number): HeavyKey | undefined 
 
 /** Passes the records in the first `bytesReadMax` bytes to `take`, and returns their number. */
 function eachRecord(slice: SegmentSlice, partition: number, take: (record: RecordView) => void): number {
-  const reader = new SegmentReader(slice, { partition, windowBytes, keepsFileOpen: true });
+  using reader = new SegmentReader(slice, { partition, windowBytes, keepsFileOpen: true });
   let count = 0;
-  try {
     for (; reader.bytesRead < bytesReadMax && reader.next(); count++) take(reader.view);
     return count;
-  } finally {
-    reader.close();
-  }
 }
 
 function keyText(bytes: Buffer): string {

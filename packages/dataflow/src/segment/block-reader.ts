@@ -162,6 +162,10 @@ export class BlockReader {
     this.#raw.release();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   #nextHeader(): BlockHeader {
     if (this.#offset + blockHeaderBytes > this.#slice.end) throw this.#corrupt("the slice ends early");
     const at = this.#fill(this.#offset, blockHeaderBytes);

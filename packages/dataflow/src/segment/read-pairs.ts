@@ -31,16 +31,12 @@ export function readPairs(
 export function* recordsIn(slices: readonly SegmentSlice[]): Generator<RecordView, void, undefined> {
   for (const slice of [...slices].sort((a, b) => a.order - b.order)) {
     if (slice.end === slice.start) continue;
-    const reader = new SegmentReader(slice, {
+    using reader = new SegmentReader(slice, {
       partition: 0,
       windowBytes: 2 * blockBytes,
       keepsFileOpen: true,
     });
-    try {
       while (reader.next()) yield reader.view;
-    } finally {
-      reader.close();
-    }
   }
 }
 

@@ -61,6 +61,10 @@ export class SegmentReader implements RecordStream {
     this.#blocks.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   #nextBlock(): boolean {
     const block = this.#blocks.next();
     if (block === undefined) return false;

@@ -201,12 +201,8 @@ function cachedHeaderOf({ start, end, cached }: SegmentSlice): BlockHeader | und
 }
 
 function firstHeaderOf(slice: SegmentSlice, partition: number): BlockHeader {
-  const reader = new BlockReader(slice, { partition, windowBytes: blockHeaderBytes, keepsFileOpen: false });
-  try {
+  using reader = new BlockReader(slice, { partition, windowBytes: blockHeaderBytes, keepsFileOpen: false });
     return reader.peek();
-  } finally {
-    reader.close();
-  }
 }
 
 function isTiny({ start, end }: SegmentSlice): boolean {

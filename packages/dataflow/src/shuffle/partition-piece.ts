@@ -199,16 +199,12 @@ class SearchedSegment {
   firstKeyOf(block: number): Buffer {
     const known = this.slice.outline?.[block]?.firstKey ?? this.#firstKeys.get(block);
     if (known !== undefined) return known;
-    const reader = this.read(block);
-    try {
+    using reader = this.read(block);
       reader.next();
       const { bytes, keyStart, keyEnd } = reader.view;
       const key = Buffer.from(bytes.subarray(keyStart, keyEnd));
       this.#firstKeys.set(block, key);
       return key;
-    } finally {
-      reader.close();
-    }
   }
 
   /** Returns the block at whose start the bound lies, or inside which it may lie. */
@@ -258,17 +254,13 @@ class SearchedSegment {
 
 /** Lists the blocks of a slice, from their headers. @throws `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE` */
 export function blocksOf(slice: SegmentSlice, partition: number): readonly PlacedBlock[] {
-  const reader = new BlockReader(slice, { partition, windowBytes: blockHeaderBytes, keepsFileOpen: true });
+  using reader = new BlockReader(slice, { partition, windowBytes: blockHeaderBytes, keepsFileOpen: true });
   const blocks: PlacedBlock[] = [];
-  try {
     for (let start = slice.start; start < slice.end; start = blocks.at(-1)!.end) {
       const { records, rawBytes } = reader.skip();
       blocks.push({ start, end: slice.start + reader.bytesRead, records, rawBytes });
     }
     return blocks;
-  } finally {
-    reader.close();
-  }
 }
 
 /**

@@ -46,7 +46,7 @@ export class StageValues {
     if (!this.#values.has(id)) {
       const isComputed = operatorOf(this.#pipeline.steps[id]!).compute !== undefined;
       for (const each of isComputed ? withComputed(this.#pipeline, [id]) : [id])
-        if (!this.#values.has(each)) this.#values.set(each, this.#make(each));
+        this.#values.getOrInsertComputed(each, () => this.#make(each));
     }
     const value = this.#values.get(id);
     const { steps, runsOnce } = this.#pipeline;

@@ -16,10 +16,7 @@ interface Choice {
 const choices = new WeakMap<object, Map<number, Choice>>();
 
 function choiceOf({ task }: RunningPlace, split: number): Choice {
-  const ofTask = choices.get(task) ?? new Map<number, Choice>();
-  choices.set(task, ofTask);
-  if (!ofTask.has(split)) ofTask.set(split, { index: -1 });
-  return ofTask.get(split)!;
+  return choices.getOrInsert(task, new Map()).getOrInsert(split, { index: -1 });
 }
 
 export const split: OperatorKind<StepOf<"split">> = {

@@ -80,16 +80,12 @@ export class LateCalls {
   readonly #options: AttemptOptions;
   #reach: WeakRef<object> | undefined;
   #isAwaited = true;
-  #fail: (error: LateCall) => void = () => undefined;
-  readonly #failure: Promise<never>;
+  readonly #failure = Promise.withResolvers<never>();
 
   constructor(options: AttemptOptions) {
     this.#options = options;
-    this.#failure = new Promise((_resolve, reject) => {
-      this.#fail = reject;
-    });
     // An attempt that fails for another reason never awaits this promise.
-    this.#failure.catch(() => undefined);
+    this.#failure.promise.catch(() => undefined);
   }
 
   /**
@@ -110,7 +106,7 @@ export class LateCalls {
   refuse(call: string): void {
     const error = lateCall(call, this.#options);
     if (!this.#isAwaited) throw error;
-    this.#fail(error);
+    this.#failure.reject(error);
   }
 
   /** @throws {LateCall} */
@@ -130,7 +126,7 @@ export class LateCalls {
       onWaiting,
       onGivenUp,
     });
-    await Promise.race([this.#failure, ended]);
+    await Promise.race([this.#failure.promise, ended]);
     this.#isAwaited = false;
   }
 }

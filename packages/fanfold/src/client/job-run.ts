@@ -120,8 +120,7 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
   readonly #options: JobRunOptions;
   readonly #events = new JobEvents();
   readonly #wakers = new Set<() => void>();
-  readonly #ended: Promise<JobSummary>;
-  #settle: { resolve: (job: JobSummary) => void; reject: (error: Error) => void } | undefined;
+  readonly #ended = Promise.withResolvers<JobSummary>();
   #client: SharedLink | undefined;
   #job: JobSummary | undefined;
   #clusterId: string | null = null;
@@ -134,11 +133,8 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
   constructor(options: JobRunOptions) {
     this.id = options.jobId;
     this.#options = options;
-    this.#ended = new Promise((resolve, reject) => {
-      this.#settle = { resolve, reject };
-    });
     // `result()` reports a failure. It must not become an unhandled rejection before that is called.
-    this.#ended.catch(() => undefined);
+    this.#ended.promise.catch(() => undefined);
   }
 
   /** Starts to watch the job; resolves when its state is known. */
@@ -210,7 +206,7 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
    *   unreachable.
    */
   async result(): Promise<JobResult> {
-    const job = await this.#ended;
+    const job = await this.#ended.promise;
     if (job.state === "succeeded") {
       const { id, name, counters, skippedRecords, stages, times, outputs, load } = job;
       const out = this.#options.hidesOutput ? null : job.out;
@@ -373,7 +369,7 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
       });
     if (job.state !== before) this.#push({ type: "stateChanged", state: job.state, job });
     this.#wake();
-    if (isFinalState(job.state)) void this.#end(() => this.#settle?.resolve(job));
+    if (isFinalState(job.state)) void this.#end(() => this.#ended.resolve(job));
   }
 
   /** Adds a warning to the events once, unless this process has printed it. */
@@ -416,7 +412,7 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
         return;
       } catch (error) {
         if (!isPassing(error) || performance.now() > deadline) {
-          await this.#end(() => this.#settle?.reject(FanfoldError.from(error)));
+          await this.#end(() => this.#ended.reject(FanfoldError.from(error)));
           return;
         }
         await new Promise((resolve) => setTimeout(resolve, reconnectPauseMs));

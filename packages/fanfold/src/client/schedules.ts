@@ -1,6 +1,6 @@
 /** Creates, lists and changes the schedules of a cluster. */
+import { temporaryFolder } from "../temporary-folder.js";
 import { randomUUID } from "node:crypto";
-import { rmSync } from "node:fs";
 import { DueTimes, dueTimeParam, paramsOfRun } from "@fanfold/coordinator";
 import { FanfoldError, type OptionNames, shownOption, type Warning, type WarningOptions } from "@fanfold/job";
 import {
@@ -10,7 +10,6 @@ import {
   scheduleActions,
 } from "@fanfold/protocol";
 import type { RunPolicy, ScheduleSummary } from "@fanfold/scheduler";
-import { makeTemporaryFolder } from "@fanfold/tables";
 import { checkCall } from "../call-options.js";
 import { warnCaller } from "../process-warnings.js";
 import { sealedSecretsOf, type Upload } from "../submission/brought.js";
@@ -117,8 +116,8 @@ export async function scheduleJob(
   const firstMs = timing.after === undefined ? times.first(Date.now()) : Date.now();
   if (timing.after === undefined) warnCaller(skippedPeriods(times, firstMs), options);
   const [target, secrets] = [targetIn(options), sealedSecretsOf(options)];
-  const dir = makeTemporaryFolder("fanfold-submit-");
-  try {
+  using temporary = temporaryFolder("fanfold-submit-");
+const dir = temporary.path;
     const params = { ...options.params, ...paramsOfRun(times.runOf(firstMs), times) };
     const own = await prepareRuns(await bundleJob(jobFile, { ...options, params }), options, {
       dir,
@@ -173,9 +172,6 @@ export async function scheduleJob(
     const text = `The schedule ${name} no longer has ${reset.join(", ")}, because a submission replaces all settings.`;
     if (reset.length > 0) warnCaller([{ code: "SETUP_PROBLEM", text }], options);
     return schedule;
-  } finally {
-    rmSync(dir, { recursive: true, force: true });
-  }
 }
 
 /** Gives advice if the times leave out a period among the first runs. */

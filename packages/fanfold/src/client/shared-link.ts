@@ -54,8 +54,7 @@ export class SharedLink {
    */
   static async open(target: ClientOptions, watch?: Watch): Promise<SharedLink> {
     const { coordinators, token, surroundings = systemSurroundings } = target;
-    const open = connections.get(surroundings) ?? new Map<string, Connection>();
-    connections.set(surroundings, open);
+    const open = connections.getOrInsert(surroundings, new Map());
     const key = JSON.stringify([coordinators, token, watch !== undefined]);
     const known = open.get(key);
     const retire = (): void => void (open.get(key) === connection && open.delete(key));
@@ -93,9 +92,7 @@ export class SharedLink {
   storeBundle(bundle: Parameters<CoordinatorClient["storeBundle"]>[0]): Promise<void> {
     const { uploads } = this.#connection;
     const upload =
-      uploads.get(bundle.digest) ??
-      this.#client.storeBundle(bundle).finally(() => uploads.delete(bundle.digest));
-    uploads.set(bundle.digest, upload);
+      uploads.getOrInsertComputed(bundle.digest, () => this.#client.storeBundle(bundle).finally(() => uploads.delete(bundle.digest)));
     return this.#retiringIfOutdated(upload);
   }
 

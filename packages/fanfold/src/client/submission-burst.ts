@@ -22,8 +22,7 @@ export function sharedBundle(file: string, options: BundleOptions & BindingOptio
   const jobFile = resolve(file);
   const key = JSON.stringify([jobFile, options.external, options.files]);
   const bundle =
-    building.get(key) ?? inTurn(() => bundleCode(jobFile, options)).finally(() => building.delete(key));
-  building.set(key, bundle);
+    building.getOrInsertComputed(key, () => inTurn(() => bundleCode(jobFile, options)).finally(() => building.delete(key)));
   return bundle.then((code) => inTurn(() => withBoundChains(code, options)));
 }
 
@@ -31,9 +30,7 @@ const definitions = new WeakMap<Bundle, Promise<AnyJob | AnyPipeline>>();
 
 /** Loads a bundle once for all jobs that share it, because a process never unloads a module. @throws the same errors as `loadBundle` */
 export function sharedDefinition(bundle: Bundle, dir: string): Promise<AnyJob | AnyPipeline> {
-  const definition = definitions.get(bundle) ?? inTurn(() => loadBundle(bundle, dir));
-  definitions.set(bundle, definition);
-  return definition;
+  return definitions.getOrInsertComputed(bundle, () => inTurn(() => loadBundle(bundle, dir)));
 }
 
 /** Runs a CPU-heavy step, with a limit on how many run at once. */

@@ -33,9 +33,7 @@ export class AnswerBuilder {
   }
 
   #add(name: string, value: unknown): void {
-    const group = this.#groups.get(name);
-    if (group === undefined) this.#groups.set(name, [value]);
-    else group.push(value);
+    this.#groups.getOrInsert(name, []).push(value);
   }
 }
 

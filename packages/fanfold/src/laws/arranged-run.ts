@@ -3,7 +3,7 @@
  * records and the use of the combiner.
  */
 
-import { rmSync } from "node:fs";
+import { temporaryFolder } from "../temporary-folder.js";
 import { basename, join } from "node:path";
 import { type AttemptPorts, type Compiled, compile, localAttempts, PlanRun } from "@fanfold/dataflow";
 import {
@@ -18,7 +18,6 @@ import {
 } from "@fanfold/job";
 import { planWarnings } from "@fanfold/planner";
 import type { RecordBatch, RecordSink } from "@fanfold/records";
-import { makeTemporaryFolder } from "@fanfold/tables";
 import { type Answer, AnswerBuilder } from "./answer.js";
 import type { Arrangement } from "./arrangement.js";
 
@@ -65,12 +64,9 @@ export async function runTasks(
   arrangement: Arrangement,
   receiver: Receiver,
 ): Promise<ReadonlyMap<string, number>> {
-  const dir = makeTemporaryFolder("fanfold-laws-");
-  try {
+  using temporary = temporaryFolder("fanfold-laws-");
+const dir = temporary.path;
     return await new ArrangedRun(input, arrangement, { dir, receiver }).all();
-  } finally {
-    rmSync(dir, { recursive: true, force: true });
-  }
 }
 
 class ArrangedRun {

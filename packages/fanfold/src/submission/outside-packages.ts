@@ -61,7 +61,7 @@ export function packageNames(external: string | readonly string[]): readonly str
 /** Whether `names` has the package or the import itself; `*` stands for any text. */
 export function isNamed(specifier: string, names: readonly string[]): boolean {
   return names.some((name) => {
-    const pattern = name.split("*").map((part) => part.replace(/[\\^$.|?+()[\]{}]/g, "\\$&"));
+    const pattern = name.split("*").map(RegExp.escape);
     return new RegExp(`^${pattern.join(".*")}(?:/|$)`).test(specifier);
   });
 }

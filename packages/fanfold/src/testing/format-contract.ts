@@ -1,11 +1,12 @@
 /** The contract that every file format must satisfy, whether built-in or custom. */
 
-import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { temporaryFolder } from "../temporary-folder.js";
+import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { createSinkFactory } from "@fanfold/formats";
 import { loggedReader, type Reader, readerFacts, type Split, type Writer } from "@fanfold/job";
-import { createRecordSource, makeTemporaryFolder, planSplits } from "@fanfold/tables";
+import { createRecordSource, planSplits } from "@fanfold/tables";
 import { printWarning } from "../process-warnings.js";
 import { broken, type ContractCase, expectEqual } from "./contract.js";
 
@@ -44,12 +45,9 @@ export function formatContract<T>(options: FormatContractOptions<T>): readonly C
   return cases.filter(canRun).map(({ name, run }) => ({
     name,
     run: async () => {
-      const folder = makeTemporaryFolder("fanfold-format-");
-      try {
+      using temporary = temporaryFolder("fanfold-format-");
+const folder = temporary.path;
         await run(new TriedFormat(options, folder));
-      } finally {
-        rmSync(folder, { recursive: true, force: true });
-      }
     },
   }));
 }

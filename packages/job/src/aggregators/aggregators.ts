@@ -359,8 +359,7 @@ export function distinct(of?: Taken, ...surplus: unknown[]): Aggregator<never, u
       kind: "distinct",
       initial: () => new Map(),
       add: (state: Map<unknown, unknown>, value) => {
-        const identity = distinctIdentityOf(value);
-        if (!state.has(identity)) state.set(identity, value);
+        state.getOrInsert(distinctIdentityOf(value), value);
         return state;
       },
       finish: (state: Map<unknown, unknown>) => [...state.values()],

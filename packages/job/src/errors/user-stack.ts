@@ -44,10 +44,6 @@ function ownFiles(): RegExp {
 export function engineFiles(ownFrame: string): RegExp {
   const file = fileOf(ownFrame) ?? "";
   const [, packages] = /^(.*\/packages\/)job\/(?:src|dist)\//.exec(file) ?? [];
-  if (packages !== undefined) return new RegExp(`^${escaped(packages)}[a-z]+/(?:src|dist)/`);
-  return new RegExp(`^${escaped(file.slice(0, file.lastIndexOf("/") + 1))}[^/]+$`);
-}
-
-function escaped(text: string): string {
-  return text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+  if (packages !== undefined) return new RegExp(`^${RegExp.escape(packages)}[a-z]+/(?:src|dist)/`);
+  return new RegExp(`^${RegExp.escape(file.slice(0, file.lastIndexOf("/") + 1))}[^/]+$`);
 }

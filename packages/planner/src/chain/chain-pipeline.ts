@@ -46,7 +46,7 @@ export class ChainPipeline {
       if (link.type === "files" || link.type === "bytes" || link.type === "source" || link.type === "rows") {
         inputs.set(freeName(stemOf(link), inputs), link);
         this.#starts.push(chain);
-      } else if (this.#chains.get(round)?.push(chain) === undefined) this.#chains.set(round, [chain]);
+      } else this.#chains.getOrInsert(round, []).push(chain);
     }
     this.inputs = inputs;
   }

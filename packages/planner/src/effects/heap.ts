@@ -119,16 +119,14 @@ export class Heap {
 
   builtIn(name: string): Value {
     if (name.split(".").length > 3) return [this.foreign];
-    if (!this.#builtIns.has(name)) this.#builtIns.set(name, new Thing("builtIn", true, name));
-    return [this.#builtIns.get(name)!];
+    return [this.#builtIns.getOrInsertComputed(name, () => new Thing("builtIn", true, name))];
   }
 
   /** Adds a value to one of `cells`, and returns all that it holds. */
   add<K>(cells: Map<K, Set<Thing>>, key: K, value: Value = []): Value {
-    const cell = cells.get(key) ?? new Set();
+    const cell = cells.getOrInsertComputed(key, () => new Set());
     const { size } = cell;
     for (const thing of value) cell.add(thing);
-    cells.set(key, cell);
     this.hasGrown ||= cell.size > size;
     return [...cell];
   }

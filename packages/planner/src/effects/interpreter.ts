@@ -253,11 +253,7 @@ export class Interpreter {
   }
 
   #maker({ start, end }: AnyNode, { made, isLoaded }: Frame): Call["make"] {
-    return (kind: Kind) => {
-      const key = `${start} ${end} ${kind}`;
-      if (!made.has(key)) made.set(key, new Thing(kind, isLoaded));
-      return made.get(key)!;
-    };
+    return (kind: Kind) => made.getOrInsertComputed(`${start} ${end} ${kind}`, () => new Thing(kind, isLoaded));
   }
 
   /** Evaluates a key, and returns its name; `undefined` if it is computed, or may be an index. */
@@ -436,15 +432,8 @@ export class Interpreter {
       // A recursive call shares the variables of the running one.
       if (running?.isLoaded === heap.isLoading) return this.#enter(running, [thing], call, false);
       const [place, before] = [call.make("function"), running];
-      if (!frames.has(place))
-        frames.set(place, {
-          f: node as FunctionNode,
-          outer,
-          isLoaded: heap.isLoading,
-          cells: new Map(),
-          made: new Map(),
-        });
-      running = frames.get(place)!;
+      running = frames.getOrInsertComputed(place, () => ({
+f: node as FunctionNode, outer, isLoaded: heap.isLoading, cells: new Map(), made: new Map() }));
       const result = this.#enter(running, [thing], call, true);
       running = before;
       return result;

@@ -44,20 +44,17 @@ export class JobCode {
     const tree = treeOf(f) as AnyNode | undefined;
     if (tree === undefined) return undefined;
     const uses = isCondition ? this.#usesOfConditions : this.#uses;
-    if (!uses.has(tree)) {
+    return uses.getOrInsertComputed(tree, () => {
       const { scopes, nodes } = this.#placesOf(tree, f);
       // Functions with the same text may have different outer variables.
       const [own, node] = nodes.length === 1 ? [scopes, nodes[0]!] : [new Scopes(tree), tree];
-      uses.set(tree, new Interpreter(own, "all").usesOf(node, isCondition));
-    }
-    return uses.get(tree);
+      return new Interpreter(own, "all").usesOf(node, isCondition); });
   }
 
   #answer(question: Question, f: UserFunction, plain: PlainArguments): Effects {
     const tree = treeOf(f) as AnyNode | undefined;
     if (tree === undefined) return natives.get(f) ?? unknown;
-    const found = this.#found.get(tree) ?? {};
-    this.#found.set(tree, found);
+    const found = this.#found.getOrInsert(tree, {});
     const key = `${question} ${plain}` as const;
     if (found[key] === undefined) {
       const { scopes, nodes } = this.#placesOf(tree, f);

@@ -136,14 +136,12 @@ export class Scopes {
   }
 
   #declare(pattern: AnyNode, scope: AnyNode, definition: AnyNode): void {
-    const variables = this.#declared.get(scope) ?? new Map<string, Variable>();
-    this.#declared.set(scope, variables);
+    const variables = this.#declared.getOrInsert(scope, new Map());
     const owner = "params" in scope ? scope : this.ownerOf(scope);
     for (const leaf of leavesOf(pattern)) {
       const name = nameOf(leaf, false)!;
-      if (!variables.has(name))
-        variables.set(name, { name, owner, definitions: [], sources: [], isChanged: false });
-      variables.get(name)!.definitions.push(definition);
+      const fresh: Variable = { name, owner, definitions: [], sources: [], isChanged: false };
+variables.getOrInsert(name, fresh).definitions.push(definition);
     }
   }
 }

@@ -49,8 +49,7 @@ export class UseNotes {
   }
 
   #literalOf(kind: Operand & string): Value {
-    if (!this.#literals.has(kind)) this.#literals.set(kind, new Thing("data", false, kind));
-    return [this.#literals.get(kind)!];
+    return [this.#literals.getOrInsertComputed(kind, () => new Thing("data", false, kind))];
   }
 
   hasRow(thing: Thing): boolean {
@@ -215,9 +214,9 @@ export class UseNotes {
   }
 
   #tagIn(tags: Map<string, Thing>, name: string): Thing {
-    if (!tags.has(name)) tags.set(name, new Thing("part"));
-    this.#fieldsOf.set(tags.get(name)!, name);
-    return tags.get(name)!;
+    const tag = tags.getOrInsertComputed(name, () => new Thing("part"));
+this.#fieldsOf.set(tag, name);
+return tag;
   }
 
   isLiteral(thing: Thing): boolean {

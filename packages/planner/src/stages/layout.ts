@@ -273,7 +273,7 @@ export class Layout {
           this.#graph.steps[by ?? -1]?.type === "check" &&
           !this.#checkLevels.has(by));
       const name = [level, origin.head, origin.isStored, unless, isAlone && by].join();
-      const draft = drafts.get(name) ?? {
+      return drafts.getOrInsert(name, {
         ...origin,
         level,
         unless,
@@ -281,9 +281,7 @@ export class Layout {
         exchanges: [],
         outputs: [],
         within: [],
-      };
-      drafts.set(name, draft);
-      return draft;
+      });
     };
     for (const wanted of this.#exchanges()) draftOf(wanted).exchanges.push(wanted);
     for (const { name, of } of this.#graph.pipeline.outputs)
@@ -301,8 +299,7 @@ export class Layout {
     }
     for (const id of [...within].sort((a, b) => a - b)) {
       draft.within.push(id);
-      if (!this.#stages.has(id)) this.#stages.set(id, []);
-      this.#stages.get(id)!.push(draft);
+      this.#stages.getOrInsert(id, []).push(draft);
     }
   }
 }

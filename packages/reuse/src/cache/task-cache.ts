@@ -240,7 +240,7 @@ function runsOf(names: readonly string[]): readonly RunRecord[] {
   for (const name of names) {
     if (!ownName.test(name)) continue;
     const [, jobId, file] = name.split("/") as [string, string, string];
-    (byJob.get(jobId) ?? byJob.set(jobId, []).get(jobId)!).push(file);
+    byJob.getOrInsert(jobId, []).push(file);
   }
   return [...byJob].map(([jobId, files]) => runOf(jobId, files)).sort((a, b) => b.startedMs - a.startedMs);
 }

@@ -61,7 +61,7 @@ async function piecesIn(files: Files): Promise<ReadonlyMap<string, Piece[]>> {
     if (name === undefined) continue;
     const state = await file.stat().catch(unlessGone);
     if (state !== undefined)
-      (found.get(name) ?? found.set(name, []).get(name)!).push({ ...state, offset: Number(offset) });
+      found.getOrInsert(name, []).push({ ...state, offset: Number(offset) });
   }
   return found;
 }

@@ -87,8 +87,7 @@ class Walk {
       this.#hash.update(`${typeof value} ${JSON.stringify(withoutTempFolder(withoutBroughtFolder(text)))},`);
       return;
     }
-    if (!this.#numbers.has(value as object)) this.#numbers.set(value as object, this.#numbers.size);
-    this.#hash.update(`@${this.#numbers.get(value as object)},`);
+    this.#hash.update(`@${this.#numbers.getOrInsert(value as object, this.#numbers.size)},`);
   }
 
   #readFunction(f: object): void {
@@ -122,12 +121,10 @@ class Walk {
   }
 
   #inspect(f: object): Inspected {
-    if (!this.#inspected.has(f)) {
+    return this.#inspected.getOrInsertComputed(f, () => {
       const text = Function.prototype.toString.call(f);
       const scopes = scopesIn(this.#hidden.of(f)).filter(({ description }) => description !== "Global");
-      this.#inspected.set(f, { text, uses: outerUsesOf(text), scopes });
-    }
-    return this.#inspected.get(f)!;
+      return { text, uses: outerUsesOf(text), scopes }; });
   }
 
   #noteChange([name, ...members]: OuterPath, scope: Scope["object"] | undefined): void {
@@ -136,7 +133,7 @@ class Walk {
     else if (members.length === 0) variables.add(name);
     else if (scope !== undefined) {
       const owner = members.slice(0, -1).reduce(memberOf, scope[name]);
-      byObject.set(owner, (byObject.get(owner) ?? new Set<string>()).add(members.at(-1)!));
+      byObject.getOrInsert(owner, new Set()).add(members.at(-1)!);
     }
   }
 

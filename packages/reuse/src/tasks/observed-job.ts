@@ -109,9 +109,7 @@ export class ObservedJob {
 
   stage(stage: StageOfTask): HashedStage {
     const name = stage.steps === undefined ? stage.kind : JSON.stringify(stage.steps);
-    const known = this.#stages.get(name) ?? this.#hashed(this.#codes.of(stage));
-    this.#stages.set(name, known);
-    return known;
+    return this.#stages.getOrInsertComputed(name, () => this.#hashed(this.#codes.of(stage)));
   }
 
   /**

@@ -8,8 +8,7 @@ let namesByText: Map<string, OuterNames | undefined> | undefined;
 /** Returns the same as `outerNamesOf`, and remembers it. */
 export function namesOf(text: string): OuterNames | undefined {
   if (namesByText === undefined || namesByText.size >= textsMax) namesByText = namesOfEngine();
-  if (!namesByText.has(text)) namesByText.set(text, outerNamesOf(text));
-  return namesByText.get(text);
+  return namesByText.getOrInsertComputed(text, outerNamesOf);
 }
 
 /**

@@ -15,22 +15,18 @@ export class UsersCode {
   }
 
   has(f: object): boolean {
-    if (!this.#known.has(f)) {
+    return this.#known.getOrInsertComputed(f, () => {
       const own = this.#ownPartOf(this.#hidden.scriptOf(f));
-      this.#known.set(f, typeof own === "string" ? own.includes(Function.prototype.toString.call(f)) : own);
-    }
-    return this.#known.get(f)!;
+      return typeof own === "string" ? own.includes(Function.prototype.toString.call(f)) : own; });
   }
 
   #ownPartOf(scriptId: string | undefined): boolean | string {
     if (scriptId === undefined) return false;
-    if (!this.#scripts.has(scriptId)) {
+    return this.#scripts.getOrInsertComputed(scriptId, () => {
       const { url, source } = this.#hidden.script(scriptId);
       const path = url.startsWith("file:") ? fileURLToPath(url) : url;
       const isEngine = path.includes(engineRoot) && path.includes("/dist/");
       const isOwn = !isEngine && !/^node:|[/\\]node_modules[/\\]/.test(path);
-      this.#scripts.set(scriptId, bundleParts(source).engine === "" ? isOwn : ownModules(source).own);
-    }
-    return this.#scripts.get(scriptId)!;
+      return bundleParts(source).engine === "" ? isOwn : ownModules(source).own; });
   }
 }

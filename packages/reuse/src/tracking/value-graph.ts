@@ -99,7 +99,7 @@ export class ValueGraph {
         if (node.shared !== undefined) functions.push(node.shared);
         if (node.isSlice) hasSlices = true;
         const children = node[which].map(
-          (child) => numbers.get(child) ?? numbers.set(child, numbers.size).get(child),
+          (child) => numbers.getOrInsert(child, numbers.size),
         );
         hash.update(`${node.label.length} ${node.label} ${children.join()}\n`);
       }
@@ -303,8 +303,7 @@ class CapturedNames {
   clashWith({ shared }: Node): boolean {
     return (shared?.used ?? []).some((name) => {
       const { text, assigned } = shared!;
-      const use = this.#uses.get(name) ?? { text, isShared: false, isAssigned: false };
-      this.#uses.set(name, use);
+      const use = this.#uses.getOrInsert(name, { text, isShared: false, isAssigned: false });
       use.isShared ||= use.text !== text;
       use.isAssigned ||= assigned.includes(name);
       return use.isShared && use.isAssigned;
