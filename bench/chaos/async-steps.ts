@@ -6,7 +6,8 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { flagsOf, whole } from "@fanfold/scripts/command-line";
-import { type AnyPipeline, CoordinatorClient, submitJob, whileLeadersChange } from "fanfold";
+import { type AnyPipeline, submitJob } from "fanfold";
+import { CoordinatorClient, whileLeadersChange } from "fanfold/internal";
 import { CallService } from "./call-service.js";
 import { Fleet, root } from "./fleet.js";
 

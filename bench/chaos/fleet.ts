@@ -4,7 +4,8 @@ import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { freePorts } from "@fanfold/scripts/free-ports";
-import { type ClientOptions, CoordinatorClient, FanfoldError } from "fanfold";
+import { type ClientOptions, FanfoldError } from "fanfold";
+import { CoordinatorClient } from "fanfold/internal";
 import { type NetworkHost, PrivateNetwork } from "./private-network.js";
 
 export const root: string = fileURLToPath(new URL("../../../", import.meta.url));

@@ -2,7 +2,8 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { CoordinatorClient, isPassing, type JobSummary, submitJob, whileLeadersChange } from "fanfold";
+import { type JobSummary, submitJob } from "fanfold";
+import { CoordinatorClient, isPassing, whileLeadersChange } from "fanfold/internal";
 import { type Fleet, root, type Silence } from "./fleet.js";
 
 const job = join(root, "bench/chaos/jobs/noted-maps.ts");

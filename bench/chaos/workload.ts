@@ -1,7 +1,8 @@
 /** Jobs, one after the other, each judged by its bytes: what chaos is measured against. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type ClientOptions, FanfoldError, isPassing, runJob, submitJob } from "fanfold";
+import { type ClientOptions, FanfoldError, runJob, submitJob } from "fanfold";
+import { isPassing } from "fanfold/internal";
 import { root } from "./fleet.js";
 
 const job = join(root, "bench/chaos/jobs/slow-sums.ts");

@@ -10,7 +10,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { flagsOf, whole } from "@fanfold/scripts/command-line";
 import { freePort } from "@fanfold/scripts/free-ports";
-import { type ClientOptions, CoordinatorClient, isPassing, submitJob } from "fanfold";
+import { type ClientOptions, submitJob } from "fanfold";
+import { CoordinatorClient, isPassing } from "fanfold/internal";
 import { quantile } from "./statistics.js";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));

@@ -2,7 +2,8 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
 import { freePort } from "@fanfold/scripts/free-ports";
-import { type ClientOptions, CoordinatorClient, isPassing } from "fanfold";
+import { type ClientOptions } from "fanfold";
+import { CoordinatorClient, isPassing } from "fanfold/internal";
 import { repositoryRoot } from "./contender.js";
 
 const command = join(repositoryRoot, "packages/cli/bin/fanfold.js");

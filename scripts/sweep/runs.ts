@@ -19,7 +19,8 @@ import {
 } from "@fanfold/job";
 import { inStoreRun } from "@fanfold/stores";
 import { createRecordSource, guessReader, listSplits, taskPorts } from "@fanfold/tables";
-import { from, memoryBytesMin } from "fanfold";
+import { from } from "fanfold";
+import { memoryBytesMin } from "fanfold/internal";
 import { runOnCluster } from "./cluster-run.js";
 import type { Draft } from "./draft.js";
 import type { Row } from "./plain-values.js";

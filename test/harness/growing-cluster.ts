@@ -1,6 +1,6 @@
 /** Coordinators that come and go on free ports, each with a folder of its own. */
 import { join } from "node:path";
-import { CoordinatorClient } from "fanfold";
+import { CoordinatorClient } from "fanfold/internal";
 import { freePorts } from "../../scripts/free-ports.js";
 import { FanfoldProcess, type Finished, fanfold, token } from "./fanfold-process.js";
 

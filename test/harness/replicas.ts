@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { CoordinatorClient, FanfoldError } from "fanfold";
+import { FanfoldError } from "fanfold";
+import { CoordinatorClient } from "fanfold/internal";
 import { freePorts } from "../../scripts/free-ports.js";
 import { FanfoldProcess, fanfold, token } from "./fanfold-process.js";
 

@@ -2,7 +2,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { request as httpsRequest } from "node:https";
 import { join } from "node:path";
-import { CoordinatorClient, securedBy, submitJob } from "fanfold";
+import { securedBy, submitJob } from "fanfold";
+import { CoordinatorClient } from "fanfold/internal";
 import { describe, expect, it } from "vitest";
 import { TokenSigner } from "../../packages/transport/src/index.js";
 import {

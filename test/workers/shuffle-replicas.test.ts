@@ -4,7 +4,8 @@ import { once } from "node:events";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
-import { CoordinatorClient, submitJob } from "fanfold";
+import { submitJob } from "fanfold";
+import { CoordinatorClient } from "fanfold/internal";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import {
   FanfoldProcess,

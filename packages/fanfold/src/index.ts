@@ -26,15 +26,8 @@ export {
   type UploadedPart,
 } from "@fanfold/stores";
 export { securedBy } from "@fanfold/transport";
-export {
-  type ClientHandlers,
-  type ClientOptions,
-  CoordinatorClient,
-  isPassing,
-  whileLeadersChange,
-} from "./client/coordinator-client.js";
+export { type ClientHandlers, type ClientOptions } from "./client/coordinator-client.js";
 export { fetchJob, type ReplayedJob } from "./client/fetch-job.js";
-export { HeldOutput } from "./client/held-output.js";
 export type { JobEvent } from "./client/job-events.js";
 export { type JobResult, JobRun, type JobRunOptions } from "./client/job-run.js";
 export { LocalCluster, type LocalClusterOptions } from "./client/local-cluster.js";
@@ -52,8 +45,6 @@ export {
   updateSchedule,
 } from "./client/schedules.js";
 export { stepRows } from "./client/step-rows.js";
-/** @internal */
-export { broughtToEngine } from "./client/uploads.js";
 export {
   type CoordinatorConfig,
   type DaemonConfig,
@@ -64,27 +55,8 @@ export {
 export * from "./definitions.js";
 export { isMain } from "./is-main.js";
 export { from, repeat, saveAll, value } from "./library/from.js";
-/** @internal */
-export { withBoundChains } from "./submission/bind-chains.js";
-/** @internal */
-export { secretsOf } from "./submission/brought.js";
-export {
-  type Bundle,
-  type BundleOptions,
-  bundleBytesMax,
-  bundleJob,
-  sourcesOf,
-} from "./submission/bundle-job.js";
-/** @internal */
-export { broughtToPack, usesLocalTime } from "./submission/engine-bundle.js";
-export {
-  prepareRun,
-  prepareSubmission,
-  type Submission,
-  type SubmitOptions,
-} from "./submission/submission.js";
-/** @internal */
-export { withUnsentVariables } from "./submission/unsent-variables.js";
+export { type Bundle, type BundleOptions, bundleJob } from "./submission/bundle-job.js";
+export { type Submission, type SubmitOptions } from "./submission/submission.js";
 export type {
   ExplainedStage,
   ExplainOptions,
@@ -93,4 +65,4 @@ export type {
 export type { ExplainedStep } from "./workbench/explain-steps.js";
 export type { ReplayedTask, ReplayOptions } from "./workbench/replay-task.js";
 export type { StepOptions } from "./workbench/step-options.js";
-export { explainJob, replayTask, runMapStep, runReduceStep, startTrial } from "./workbench/workbench.js";
+export { explainJob, replayTask, startTrial } from "./workbench/workbench.js";

@@ -5,7 +5,8 @@ import { type Switch, watchPaths } from "@fanfold/job";
 import * as fc from "fast-check";
 import { afterEach, expect, it, vi } from "vitest";
 import { seeds } from "../../../test/sweeps.js";
-import { Decimal, from, lag, lead, memoryBytesMin, rank, rowNumber } from "../src/index.js";
+import { Decimal, from, lag, lead, rank, rowNumber } from "../src/index.js";
+import { memoryBytesMin } from "../src/internal.js";
 
 afterEach(() => {
   vi.unstubAllEnvs();

@@ -14,7 +14,8 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { type Switch, watchPaths } from "@fanfold/job";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { count, from, lag, memoryBytesMin, saveAll, sum } from "../src/index.js";
+import { count, from, lag, saveAll, sum } from "../src/index.js";
+import { memoryBytesMin } from "../src/internal.js";
 
 let [root, temp, data] = ["", "", ""];
 beforeEach(() => {

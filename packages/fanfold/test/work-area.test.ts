@@ -2,7 +2,8 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { count, from, lag, memoryBytesMin } from "../src/index.js";
+import { count, from, lag } from "../src/index.js";
+import { memoryBytesMin } from "../src/internal.js";
 
 let dir: string;
 beforeEach(() => {

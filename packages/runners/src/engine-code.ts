@@ -4,15 +4,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { FanfoldError } from "@fanfold/job";
 import { loadDefinition } from "@fanfold/worker";
-import {
-  type Bundle,
-  broughtToEngine,
-  bundleJob,
-  prepareRun,
-  type SubmitOptions,
-  withBoundChains,
-  withUnsentVariables,
-} from "fanfold";
+import { type Bundle, bundleJob, type SubmitOptions } from "fanfold";
+import { broughtToEngine, prepareRun, withBoundChains, withUnsentVariables } from "fanfold/internal";
 import { JobFolder, taskProgram } from "./job-folder.js";
 import { sparkProgram } from "./spark.js";
 import { sparkProgramText } from "./spark-programs.js";

@@ -3,7 +3,7 @@ import { FanfoldError, type Split, splitsPerSource } from "@fanfold/job";
 import { memoryBytesDefault } from "@fanfold/records";
 import { foldersOf, type JobSpec } from "@fanfold/scheduler";
 import { builtInSchemes, storeVariables } from "@fanfold/stores";
-import { usesLocalTime } from "fanfold";
+import { usesLocalTime } from "fanfold/internal";
 import { bundleNameOf, type EngineCode } from "./engine-code.js";
 import { enginePlan, withSendersLast } from "./engine-plan.js";
 import { type EngineJob, type EngineOrder, nodeMegabytes, taskProgram } from "./job-folder.js";

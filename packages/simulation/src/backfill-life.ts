@@ -6,7 +6,7 @@ import { copyFileSync } from "node:fs";
 import type { ScheduleRequest } from "@fanfold/protocol";
 import type { JobSpec, JobSummary } from "@fanfold/scheduler";
 import { pause } from "@fanfold/transport";
-import { CoordinatorClient, isPassing } from "fanfold";
+import { CoordinatorClient, isPassing } from "fanfold/internal";
 import { Nemesis } from "./actors/nemesis.js";
 import { Operator } from "./actors/operator.js";
 import type { FaultPlan } from "./faults.js";

@@ -8,7 +8,7 @@ import { FanfoldError } from "@fanfold/job";
 import type { ScheduleRequest } from "@fanfold/protocol";
 import type { JobSpec, JobSummary, ScheduleSummary, SpecOptions } from "@fanfold/scheduler";
 import { pause } from "@fanfold/transport";
-import { CoordinatorClient, isPassing } from "fanfold";
+import { CoordinatorClient, isPassing } from "fanfold/internal";
 import { Nemesis } from "./actors/nemesis.js";
 import { Operator } from "./actors/operator.js";
 import type { FaultPlan } from "./faults.js";

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { JobSpec, JobSummary } from "@fanfold/scheduler";
 import { manifestName } from "@fanfold/stores";
-import { CoordinatorClient } from "fanfold";
+import { CoordinatorClient } from "fanfold/internal";
 import { runRival } from "./actors/rival.js";
 import { type Cluster, clusterToken } from "./machines/cluster.js";
 import type { HangKind } from "./machines/held-calls.js";

@@ -8,7 +8,7 @@ import { type ErrorReport, FanfoldError } from "@fanfold/job";
 import { isFinalState, type JobSpec, type JobSummary } from "@fanfold/scheduler";
 import { readManifest } from "@fanfold/stores";
 import { pause } from "@fanfold/transport";
-import { CoordinatorClient, isPassing } from "fanfold";
+import { CoordinatorClient, isPassing } from "fanfold/internal";
 import { Nemesis } from "./actors/nemesis.js";
 import { Onlooker } from "./actors/onlooker.js";
 import { Operator } from "./actors/operator.js";

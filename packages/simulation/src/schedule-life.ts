@@ -5,7 +5,7 @@
  */
 import { isFinalState, type JobSpec, type JobSummary, type ScheduleSummary } from "@fanfold/scheduler";
 import { pause } from "@fanfold/transport";
-import { CoordinatorClient, isPassing } from "fanfold";
+import { CoordinatorClient, isPassing } from "fanfold/internal";
 import { Nemesis } from "./actors/nemesis.js";
 import { Operator } from "./actors/operator.js";
 import { throttle } from "./actors/throttle.js";

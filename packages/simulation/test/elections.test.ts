@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { CoordinatorClient } from "fanfold";
+import { CoordinatorClient } from "fanfold/internal";
 import { expect, it, onTestFinished } from "vitest";
 import { sweep } from "../../../test/sweeps.js";
 import { noFaults, planFaults } from "../src/faults.js";

@@ -2,7 +2,7 @@
 
 import { resolve } from "node:path";
 import { FanfoldError } from "@fanfold/job";
-import type { CoordinatorClient } from "fanfold";
+import type { CoordinatorClient } from "fanfold/internal";
 import { ask } from "../connection/ask-leader.js";
 import { printJson } from "../display/json-answer.js";
 import { printWarning } from "../display/print-warning.js";

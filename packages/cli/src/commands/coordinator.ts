@@ -8,7 +8,7 @@ import { FanfoldError } from "@fanfold/job";
 import { Monitor, RecentLines } from "@fanfold/monitor";
 import type { ClusterMembers } from "@fanfold/protocol";
 import { isWildcardUrl, looksSigned, type Surroundings, webSocketUrl } from "@fanfold/transport";
-import { CoordinatorClient } from "fanfold";
+import { CoordinatorClient } from "fanfold/internal";
 import { ask, clusterOf } from "../connection/ask-leader.js";
 import { Credentials } from "../connection/credentials.js";
 import { recordHealthAddress } from "../connection/health-address.js";

@@ -1,5 +1,6 @@
 /** `fanfold events`: prints the cluster's past events and, with `--follow`, new ones. */
-import { type ClusterEvent, CoordinatorClient, FanfoldError, isPassing, whileLeadersChange } from "fanfold";
+import { type ClusterEvent, FanfoldError } from "fanfold";
+import { CoordinatorClient, isPassing, whileLeadersChange } from "fanfold/internal";
 import { targetOf } from "../connection/target.js";
 import { terminalSafe } from "../display/terminal-safe.js";
 import { watching } from "../display/watching.js";

@@ -2,7 +2,8 @@
 
 import { jobDoubts, jobResult, stepName } from "@fanfold/history";
 import { warningLine, warningsIn } from "@fanfold/job";
-import { CoordinatorClient, type JobLogEntry, JobRun, type JobSummary, type StageSummary } from "fanfold";
+import { type JobLogEntry, JobRun, type JobSummary, type StageSummary } from "fanfold";
+import { CoordinatorClient } from "fanfold/internal";
 import { ask, clusterOf, jobOf } from "../connection/ask-leader.js";
 import { type ClusterOptions, targetOf } from "../connection/target.js";
 import { columns } from "../display/columns.js";

@@ -1,7 +1,7 @@
 /** `fanfold snapshot`: writes a consistent snapshot of the running cluster to a file. */
 import { FanfoldError } from "@fanfold/job";
 import { checkClusterSnapshot } from "@fanfold/protocol";
-import { CoordinatorClient } from "fanfold";
+import { CoordinatorClient } from "fanfold/internal";
 import { type ClusterOptions, targetOf } from "../connection/target.js";
 import { counted } from "../display/figures.js";
 import { terminalSafe } from "../display/terminal-safe.js";

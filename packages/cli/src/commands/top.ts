@@ -1,6 +1,7 @@
 /** `fanfold top`: shows the cluster's workers and jobs, live on a terminal, or once. */
 import { bytesText, stepName } from "@fanfold/history";
-import { type ClusterSummary, CoordinatorClient, isPassing, type JobSummary } from "fanfold";
+import { type ClusterSummary, type JobSummary } from "fanfold";
+import { CoordinatorClient, isPassing } from "fanfold/internal";
 import { ask, clusterOf, jobsOf } from "../connection/ask-leader.js";
 import { targetOf } from "../connection/target.js";
 import { columns } from "../display/columns.js";

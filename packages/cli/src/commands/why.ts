@@ -1,5 +1,5 @@
 /** `fanfold why`: explains why a job waits. */
-import { CoordinatorClient, isPassing } from "fanfold";
+import { CoordinatorClient, isPassing } from "fanfold/internal";
 import { ask, clusterOf, jobOf } from "../connection/ask-leader.js";
 import { targetOf } from "../connection/target.js";
 import { printJson } from "../display/json-answer.js";

@@ -21,7 +21,7 @@ import {
   systemFitness,
   WorkerDaemon,
 } from "@fanfold/worker";
-import { CoordinatorClient } from "fanfold";
+import { CoordinatorClient } from "fanfold/internal";
 import { Credentials } from "../connection/credentials.js";
 import { recordHealthAddress } from "../connection/health-address.js";
 import { memberMemoryIn } from "../connection/member-memory.js";

@@ -1,11 +1,6 @@
 /** Sends one request to the leader, and repeats it while leaders change. */
-import {
-  type ClusterSummary,
-  CoordinatorClient,
-  FanfoldError,
-  type JobSummary,
-  whileLeadersChange,
-} from "fanfold";
+import { type ClusterSummary, FanfoldError, type JobSummary } from "fanfold";
+import { CoordinatorClient, whileLeadersChange } from "fanfold/internal";
 import { type ClusterOptions, targetOf } from "./target.js";
 
 /** @throws `NO_COORDINATOR`, `NO_LEADER`, `UNAUTHORIZED`, and the error that answers the request */

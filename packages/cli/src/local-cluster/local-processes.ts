@@ -20,7 +20,8 @@ import {
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { dialReason } from "@fanfold/transport";
-import { type ClusterSummary, CoordinatorClient, FanfoldError } from "fanfold";
+import { type ClusterSummary, FanfoldError } from "fanfold";
+import { CoordinatorClient } from "fanfold/internal";
 import { markerOf, openOwnFolder } from "../files/own-folder.js";
 import { readToken } from "../files/token-file.js";
 import { commandLineOf } from "./command-line-of.js";

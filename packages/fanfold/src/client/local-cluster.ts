@@ -162,21 +162,22 @@ export class LocalCluster {
     removeAtExit(this);
   }
 
-  /** Lets the executors load a job's code while the job is still being submitted. An incremental job gives its encoded `params`. */
+  /** Lets the executors load a job's code while the job is still being submitted. An incremental job gives its encoded `params`. @internal */
   preload(bundle: Bundle, jobName: string, params?: Uint8Array): void {
     this.#worker.preload(bundle.digest, bundle.code, jobName, params);
   }
 
-  /** The options for connecting to this cluster. */
+  /** The options for connecting to this cluster. @internal */
   get target(): ClientOptions {
     return { coordinators: [this.url], token: this.token, surroundings: this.#surroundings };
   }
 
+  /** @internal */
   get executorPids(): readonly number[] {
     return this.#worker.status.executorPids;
   }
 
-  /** Registers a job, so that its staged files are removed if this process exits before `endJob`. */
+  /** Registers a job, so that its staged files are removed if this process exits before `endJob`. @internal */
   beginJob(jobId: string, out: string): void {
     this.#outOfJobs.set(jobId, out);
   }
@@ -184,6 +185,7 @@ export class LocalCluster {
   /**
    * Cleans up after a job has ended. Waits for its sinks and folders to commit or abort, then removes its
    * segments and staged files.
+   * @internal
    */
   async endJob(jobId: string, out: string): Promise<void> {
     await this.#coordinator.settled(jobId);
@@ -191,12 +193,12 @@ export class LocalCluster {
     this.#outOfJobs.delete(jobId);
   }
 
-  /** Removes the typed records that the cluster keeps of a job. */
+  /** Removes the typed records that the cluster keeps of a job. @internal */
   removeRecords(jobId: string): void {
     rmSync(this.#worker.recordsDir(jobId), { recursive: true, force: true });
   }
 
-  /** Like `abandon`, but also cleans up a job that `beginJob` may not have registered. */
+  /** Like `abandon`, but also cleans up a job that `beginJob` may not have registered. @internal */
   abandonJob(jobId: string, out: string): void {
     this.beginJob(jobId, out);
     this.abandon();
@@ -204,6 +206,7 @@ export class LocalCluster {
 
   /**
    * Kills the executors and removes the files of all jobs. It is synchronous, for use when the process exits.
+   * @internal
    */
   abandon(): void {
     this.#worker.killExecutors();

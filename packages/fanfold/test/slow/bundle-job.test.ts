@@ -3,15 +3,8 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { loadJob } from "@fanfold/worker";
-import {
-  type AnyJob,
-  type BundleOptions,
-  bundleBytesMax,
-  bundleJob,
-  FanfoldError,
-  runJob,
-  sourcesOf,
-} from "fanfold";
+import { type AnyJob, type BundleOptions, bundleJob, FanfoldError, runJob } from "fanfold";
+import { bundleBytesMax, sourcesOf } from "fanfold/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { copyAddon, lz4Folder } from "../native-addon.js";
 

@@ -5,7 +5,7 @@
 import { FanfoldError } from "@fanfold/job";
 import { checkClusterSnapshot } from "@fanfold/protocol";
 import { pause } from "@fanfold/transport";
-import { CoordinatorClient, isPassing } from "fanfold";
+import { CoordinatorClient, isPassing } from "fanfold/internal";
 import { type Cluster, clusterToken } from "../machines/cluster.js";
 
 /** The pause between two snapshots. */

@@ -3,7 +3,7 @@ import { FanfoldError } from "@fanfold/job";
 import type { MembersChange } from "@fanfold/protocol";
 import type { Member } from "@fanfold/scheduler";
 import { pause } from "@fanfold/transport";
-import { CoordinatorClient, isPassing } from "fanfold";
+import { CoordinatorClient, isPassing } from "fanfold/internal";
 import type { FaultPlan } from "../faults.js";
 import { type Cluster, clusterToken } from "../machines/cluster.js";
 import type { Chance } from "../world/chance.js";

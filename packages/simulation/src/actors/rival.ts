@@ -1,7 +1,7 @@
 /** Another user, who submits the same job a little later. The two jobs then preempt each other's attempts. */
 import { isFinalState, type JobSpec, type JobSummary } from "@fanfold/scheduler";
 import { pause } from "@fanfold/transport";
-import { CoordinatorClient, isPassing } from "fanfold";
+import { CoordinatorClient, isPassing } from "fanfold/internal";
 import { type Cluster, clusterToken } from "../machines/cluster.js";
 import type { UserCode } from "../machines/user-code.js";
 

@@ -15,7 +15,7 @@ import {
   WorkerDaemon,
   type WorkerDependencies,
 } from "@fanfold/worker";
-import { CoordinatorClient } from "fanfold";
+import { CoordinatorClient } from "fanfold/internal";
 import type { Chance } from "../world/chance.js";
 import type { World } from "../world/world.js";
 import { awaitLock, type HangKind, HeldCalls } from "./held-calls.js";

@@ -13,7 +13,7 @@ import { isFinalState, type JobSummary, type SchedulerInput } from "@fanfold/sch
 import { readManifest } from "@fanfold/stores";
 import { pause } from "@fanfold/transport";
 import { outputService } from "@fanfold/worker";
-import { CoordinatorClient, isPassing } from "fanfold";
+import { CoordinatorClient, isPassing } from "fanfold/internal";
 import { SimulatedDisk } from "../machines/simulated-disk.js";
 import { SimulatedNetwork } from "../machines/simulated-network.js";
 import { SimulatedProcess } from "../machines/simulated-process.js";
