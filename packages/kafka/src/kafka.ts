@@ -6,6 +6,7 @@ import {
   type JsonLinesOptions,
   jsonLines,
   type MessageFormat,
+  sourceColumns,
   type NestedFields,
   type OptionNames,
   type Source,
@@ -116,17 +117,15 @@ export function kafka(options: GivenOptions): Source<unknown> {
   });
   const json = lines.reader as NonNullable<MessageFormat["json"]>;
   const reading: Reading = { topic, envPrefix, as, skipLost };
+  const read: MessageFormat["read"] = (split, { warn }) => messageBatches(reading, split as TopicSplit, warn);
+  if (as === "values") Object.defineProperty(read, sourceColumns, { value: json.fields });
   return {
     reader: {
       kind: "source",
       name: `kafka:${topic}`,
       isPlain: true,
       ...listing(reading, options),
-      read,
-      messages: {
-        ...(as !== "bytes" && { json }),
-        read: (split, { warn }) => messageBatches(reading, split as TopicSplit, warn),
-      },
+      messages: { ...(as !== "bytes" && { json }), read },
     },
     ...warned("kafka", options, optionNames, lines.warnings),
   };
