@@ -16,7 +16,6 @@ const works: Readonly<Record<Switch, readonly Work[]>> = {
   "reduce-in-join": ["own reduced-sides"],
   "top-n": ["own top"],
   "broadcast-join": ["h2o q12"],
-  "filter-join": ["tpch q04"],
   "split-partitions": ["own skewed"],
   "prune-fields": ["tpch q06"],
   "parse-late": ["events events/q04"],

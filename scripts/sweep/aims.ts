@@ -71,7 +71,6 @@ export const aims: Readonly<Partial<Record<Switch, Aim>>> = {
   "top-n": { steps: [top] },
   "top-bound": { steps: [top], rowsMin: 70, only: /^"(?:number|timestamp)/ },
   "broadcast-join": { steps: joins, job: { sourceBytes: [1e8, 1e3] } },
-  "filter-join": { steps: joins, job: { sourceBytes: [1e11, 1e8] } },
   "split-partitions": { steps: [orderBy, ...joins], job: { pieces: [2] } },
   "combine-partitions": {
     steps: [countAndSum, orderBy, ...joins],

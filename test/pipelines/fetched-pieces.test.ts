@@ -64,7 +64,7 @@ it("a sort with one frequent key fetches its rows about once", async () => {
 it("so does a join, also if a side is not the first shuffle of its segments", {
   tags: "breadth",
 }, async () => {
-  vi.stubEnv("FANFOLD_OFF", "broadcast-join,filter-join");
+  vi.stubEnv("FANFOLD_OFF", "broadcast-join");
   const { out, fetched, pieces } = await run(`{
     first: owners.select("owner").distinct(),
     joined: tickets.joinOn(owners, "status"),

@@ -163,25 +163,13 @@ describe("a join", () => {
     expect((await run({ sourceBytes: [large, small] })).shuffled).toBe(101);
   });
 
-  it("shuffles little more than the matches if a large side is filtered", async () => {
-    const { shuffled, plan } = await run({ sourceBytes: [large, large] });
-    expect(plan.rules).toContain("filter-join");
-    expect(shuffled).toBeLessThan(1_000);
-  });
-
   it("goes on from disk, with a warning, if a broadcast side outgrows its memory", async () => {
     const { warnings } = await run({ sourceBytes: [large, small], bytesMax: { sideValue: 200 } });
     expect(warnings).toEqual([expect.stringContaining('The broadcast side of "join on item" does not fit')]);
   });
 
-  it("shuffles all rows if the keys of the other side outgrow their memory", async () => {
-    expect(
-      (await run({ sourceBytes: [large, large], bytesMax: { sideValue: 200 } })).shuffled,
-    ).toBeGreaterThan(20_000);
-  });
-
   it.each([small, large])(
-    "warns of keys of different types, though no row is shuffled: %i bytes",
+    "warns of keys of different types: %i bytes",
     async (bytes) => {
       const { warnings } = await runOnFiles(pipeline("string"), files, dir, { sourceBytes: [large, bytes] });
       const plain = await runOnFiles(pipeline("string"), files, dir);

@@ -19,11 +19,6 @@ export type Shuffle = {
    * smallest keys.
    */
   readonly limit?: { readonly rows: number; readonly isTop: boolean };
-  /**
-   * If set, each writing task sends one `KeyHashes` instead of its pairs. It omits the hashes if it has more
-   * keys than this.
-   */
-  readonly hashesMax?: number;
   /** How to check the fields that `reduce` takes. If absent, they are not checked. */
   readonly checks?: {
     readonly step: string;

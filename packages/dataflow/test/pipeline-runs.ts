@@ -1,5 +1,5 @@
 /** Runs a pipeline's stages one after the other, with inputs and outputs in memory. */
-import { type AnyPipeline, cutOf, type Split, WarningList } from "@fanfold/job";
+import { type AnyPipeline, cutOf, type Plan, type Split, WarningList } from "@fanfold/job";
 import { planOf, type Rule } from "@fanfold/planner";
 import type { RecordBatch } from "@fanfold/records";
 import { compile, PlanRun, type TaskOutcome } from "../src/index.js";
@@ -22,6 +22,8 @@ export interface PipelineRunOptions {
   readonly recomputesAll?: boolean;
   readonly isInTest?: boolean;
   readonly sourceBytes?: readonly number[];
+  /** A stored plan, which takes the place of a new one. */
+  readonly plan?: Plan;
   readonly rules?: readonly Rule[];
   /** Default: a batch for each record. */
   readonly batchesOf?: (rows: ModelInputs[string]) => AsyncIterable<RecordBatch>;
@@ -50,7 +52,7 @@ export async function runPipeline(
     source,
   }));
   const outputs: Record<string, unknown[]> = Object.fromEntries(steps.outputs.map(({ name }) => [name, []]));
-  const plan = given.rules === undefined ? code.plan(given) : planOf(steps, given, given.rules);
+  const plan = given.plan ?? (given.rules === undefined ? code.plan(given) : planOf(steps, given, given.rules));
   const divisions = plan.stages.map((stage) => {
     if (given.coalesces && stage.coalesces)
       return { pieces: Array.from({ length: partitions }, (_, at) => 1 - (at % 2)), isCoalesced: true };

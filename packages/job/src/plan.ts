@@ -71,7 +71,7 @@ export interface StepExchange {
    * that step treats its inputs differently.
    */
   readonly side?: number;
-  /** Set if the exchange carries only the key hashes of one side of a join, which filter the other side. */
+  /** Only in stored plans. Nothing reads such an exchange, so it stays empty. */
   readonly isKeys?: true;
   /** Only in plans that 0.4.0 stored, for its hash join. It is ignored. */
   readonly isUnsorted?: true;
@@ -131,7 +131,7 @@ export interface StageSteps {
   readonly repeats?: readonly number[];
   /** Set for a sort's sample that calls the stage's functions for at most a tenth of the rows, however few there are. */
   readonly sparesCalls?: true;
-  /** Set if the stage reads an input, and no step or join filter before its shuffles can drop rows. */
+  /** Set if the stage reads an input, and no step before its shuffles can drop rows. */
   readonly keepsRows?: true;
   /** Set to preview a stage: it then writes only this many rows of `head`. */
   readonly shows?: number;

@@ -16,7 +16,6 @@ export const switches = [
   "reduce-in-join",
   "top-n",
   "broadcast-join",
-  "filter-join",
   "split-partitions",
   "prune-fields",
   "parse-late",

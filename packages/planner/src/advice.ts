@@ -8,9 +8,6 @@ import { functionsOf, kindOf } from "./steps/known-steps.js";
 
 export function adviceOn(pipeline: PipelineSteps, { stages }: Plan, hints: PlanHints): readonly string[] {
   const graph = new StepGraph(pipeline, hints);
-  const filtered = stages.flatMap(({ steps }) =>
-    steps!.exchanges.filter(({ isKeys }) => isKeys).map(({ by }) => by),
-  );
   const advice = stages.flatMap(({ steps: own }) => {
     const { head, reads, merges = [], isStored, where = [] } = own!;
     const step = pipeline.steps[head]!;
@@ -21,7 +18,7 @@ export function adviceOn(pipeline: PipelineSteps, { stages }: Plan, hints: PlanH
         ...(reads === undefined ? adviceOnInput(graph, head) : []),
         ...adviceOnFilter(graph, head, where),
       ];
-    if (step.type === "joinOn" && step.kind !== "full" && !filtered.includes(head))
+    if (step.type === "joinOn" && step.kind !== "full")
       return `${name} shuffles all rows of both sides; if one side has few rows, mark it with broadcast()`;
     const by = kindOf(step).aggregators?.(step) ?? [];
     return merges.includes(head) || by.every((each) => each.kind === "first" || aggregatesNumbers(each))

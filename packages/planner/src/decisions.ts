@@ -15,8 +15,6 @@ export interface Decisions {
   readonly folded: ReadonlyMap<number, readonly number[]>;
   /** Maps each broadcast join to the side that is sent to every task. */
   readonly broadcasts: ReadonlyMap<number, number>;
-  /** Maps a join to the side whose keys filter the other side before its shuffle. */
-  readonly filters: ReadonlyMap<number, number>;
   /** Maps each input to the fields that later steps use. */
   readonly reads: ReadonlyMap<number, readonly string[]>;
   /** Maps an input to the nested values that later steps use, if they need less than its fields whole. */
@@ -45,7 +43,6 @@ export const noDecisions: Decisions = {
   inPlace: new Set(),
   folded: new Map(),
   broadcasts: new Map(),
-  filters: new Map(),
   reads: new Map(),
   paths: new Map(),
   early: new Map(),

@@ -236,11 +236,6 @@ export type Needs =
       readonly tasks: "partitions" | "one";
       /** How a large partition may be split among tasks. */
       readonly cut?: PartitionPiece["by"] | undefined;
-      /**
-       * The exchange with the keys of one side of a join. The tasks that write the other side read all these
-       * keys, to drop rows that cannot match (see `Wanted.awaits`).
-       */
-      readonly table?: Wanted;
       /** Other steps that this step runs while it reads the shuffle. */
       readonly absorbs?: readonly number[];
       /** Set if the stage calls the function of an async step. */
@@ -264,11 +259,6 @@ export interface Wanted extends StepExchange {
    * the step `of`.
    */
   readonly unless?: number | undefined;
-  /**
-   * The number of a join that filters this exchange's rows. The exchange is written only after the keys in
-   * that join's `table` are available.
-   */
-  readonly awaits?: number;
 }
 
 /**
@@ -282,21 +272,4 @@ export function byKey(of: number, by?: number): readonly Wanted[] {
 /** Returns a shuffle input that one task reads whole. */
 export function inOneTask(of: number, by: number): readonly Wanted[] {
   return [{ of, by, partitions: "one" }];
-}
-
-/**
- * Returns the shuffle inputs of a join. If a rule filters one side by the keys of the other, the result also
- * requests those keys.
- */
-export function joinedSides(
-  inputs: readonly number[],
-  { id, decided }: StepPlace,
-): Pick<Extract<Needs, { type: "shuffle" }>, "sides" | "table"> {
-  const sides = inputs.map((of, side): Wanted => ({ of, by: id, side, partitions: "all" }));
-  const keys = decided.filters.get(id);
-  if (keys === undefined) return { sides: sides.map((side) => [side]) };
-  return {
-    sides: sides.map((side, index) => [index === keys ? side : { ...side, awaits: id }]),
-    table: { ...sides[keys]!, isKeys: true, partitions: "one" },
-  };
 }

@@ -72,7 +72,7 @@ export {
 } from "./columns.js";
 export { type Disk, type DiskUse, diskFullError, diskOf, isDiskFull } from "./full-disk.js";
 export { grown } from "./hash/hash-slots.js";
-export { bytesHash, keyHash } from "./hash/key-hash.js";
+export { bytesHash } from "./hash/bytes-hash.js";
 export { KeyTable, stagedKeysMax } from "./hash/key-table.js";
 export { entryBytes, type NumericFold, NumericTable, numericFolds } from "./hash/numeric-table.js";
 export type { Partitioner } from "./hash/partitioner.js";

@@ -1,6 +1,5 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { keyHash } from "../src/hash/key-hash.js";
 import { KeyTable } from "../src/hash/key-table.js";
 import { encodeKey } from "../src/index.js";
 
@@ -50,18 +49,17 @@ it.each([
   expect(asked.filter((key) => index.find(key) !== (known.get(key) ?? -1))).toEqual([]);
 });
 
-it("numbers keys as their encodings tell them apart, and equal keys have one hash", async () => {
+it("numbers keys as their encodings tell them apart", async () => {
   await fc.assert(
     fc.property(fc.array(key, { maxLength: 600, size: "max" }), (keys) => {
       const index = new KeyTable();
-      const known = new Map<string, readonly [number, number]>();
+      const known = new Map<string, number>();
       for (const each of keys) {
         const text = Buffer.from(encodeKey(each as never)).toString("hex");
-        expect(index.find(each)).toBe(known.get(text)?.[0] ?? -1);
-        if (!known.has(text)) known.set(text, [added(index, each, known.size % 2 === 0), keyHash(each)]);
-        expect(keyHash(each)).toBe(known.get(text)![1]);
+        expect(index.find(each)).toBe(known.get(text) ?? -1);
+        if (!known.has(text)) known.set(text, added(index, each, known.size % 2 === 0));
       }
-      expect([...known.values()].map(([number]) => number)).toEqual([...Array(known.size).keys()]);
+      expect([...known.values()]).toEqual([...Array(known.size).keys()]);
     }),
     { numRuns: 40 },
   );

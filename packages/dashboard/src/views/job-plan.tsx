@@ -48,7 +48,7 @@ export function Plan({
     <>
       <Section
         title="Plan"
-        note={`Click a step for its task durations and skew.${hasSideValues ? " Dashed arrows carry side values, broadcast tables, join filters and sort samples." : ""}`}
+        note={`Click a step for its task durations and skew.${hasSideValues ? " Dashed arrows carry side values, broadcast tables and sort samples." : ""}`}
       >
         <PlanGraph job={job} folded={folded} skews={skews} />
       </Section>

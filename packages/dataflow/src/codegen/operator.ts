@@ -45,7 +45,7 @@ export interface RunningPlace extends Place {
   value(id: number): unknown;
   /** The demand for the step's rows. */
   readonly demand: Demand | undefined;
-  /** Returns the segments of a join's broadcast side or of its key filter, if the stage has one. */
+  /** Returns the segments of a join's broadcast side, if the stage has one. */
   table(): Given | undefined;
   /** Whether a later function of this stage may modify the step's rows. */
   readonly mayBeModified: boolean;

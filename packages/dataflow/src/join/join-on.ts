@@ -3,7 +3,7 @@
  * in each task of the other side.
  */
 
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, identity } from "@fanfold/job";
 import { isFilter, keepsUnmatched, type StepOf } from "@fanfold/planner";
 import { encodeValue } from "@fanfold/records";
 import { KeyCheck } from "../checks/key-check.js";
@@ -19,19 +19,17 @@ import { broadcastTableAt } from "./broadcast-table.js";
 import { conditionOf, TestedEntries, takingCandidates } from "./join-condition.js";
 import { holdsScalars, type JoinTable } from "./join-table.js";
 import { absent, carriedAt, joinedRows, sourcesOf } from "./joined-rows.js";
-import { keyFilterAt, shuffleOfJoin } from "./key-filter.js";
 
 export const joinOn: OperatorKind<StepOf<"joinOn">> = {
   join: ({ name, kind }) => ({ kind, step: `"${name}"`, folds: [] }),
-  shuffle: (_step, at, exchange) => shuffleOfJoin(at, exchange),
+  shuffle: (_step, _at, exchange) => (exchange === undefined ? {} : { reduce: identity() }),
   write(step, given, at, exchange) {
-    const { side = 0, isKeys = false } = exchange;
+    const { side = 0 } = exchange;
     const target = at.task.direct[at.stage.exchanges.indexOf(exchange)];
     const key = new JoinKey(step, side, at);
-    const keepsMissing = keepsUnmatched(step.kind, side) && !isKeys;
+    const keepsMissing = keepsUnmatched(step.kind, side);
     const needsOnlyKeys = side === 1 && isFilter(step.kind) && step.where === undefined;
-    const fields = isKeys || needsOnlyKeys ? [] : carriedAt(at)?.[side];
-    const filter = isKeys ? undefined : keyFilterAt(at, `"${step.name}"`);
+    const fields = needsOnlyKeys ? [] : carriedAt(at)?.[side];
     const carried = carrier(fields);
     const emit = fields === undefined ? given : namingFields(given, fields);
     let missing = 0;
@@ -41,7 +39,7 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
         const own = key.of(row);
         if (own === undefined) {
           if (keepsMissing) emitUnmatched(carried(row));
-        } else if (filter?.passes(own) !== false) emit(own, carried(row));
+        } else emit(own, carried(row));
       },
       generate(row, code) {
         const { parts, isPresent, key: own } = key.generate(row, code);
@@ -49,8 +47,7 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
         const list = cells?.map((cell) => cell.code).join(", ");
         const value = list === undefined ? row.code : list === "" ? "null" : `[${list}]`;
         const fallback = `${code.bind(emit)}(${own}, ${value});`;
-        code.block(`if (${isPresent})`, () =>
-          code.block(filter === undefined ? "" : `if (${code.bind(filter)}.passes(${own}))`, () => {
+        code.block(`if (${isPresent})`, () => {
             if (cells === undefined || !(target instanceof RecordBuffer)) code.line(fallback);
             else
               EncodingCode.write(
@@ -63,8 +60,7 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
                   code.line(`${code.bind(target)}.commit(${keyEnd}, ${encoding.at});`);
                 },
               );
-          }),
-        );
+        });
         if (keepsMissing) code.line(`else ${code.bind(emitUnmatched)}(${value});`);
       },
     };

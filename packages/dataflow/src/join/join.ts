@@ -1,11 +1,11 @@
+import { identity } from "@fanfold/job";
 import { foldedChain, type StepOf } from "@fanfold/planner";
-import { contextAt, type OperatorKind, ofPairs, type Place, pairsTo } from "../codegen/operator.js";
+import { contextAt, type OperatorKind, type Place, pairsTo } from "../codegen/operator.js";
 import type { JoinSpec } from "../program/program.js";
 import { copiesMatches, copyingDecoded } from "../sharing/copied-matches.js";
 import { sharedAmong } from "../sharing/shared-rows.js";
 import { settled } from "../steps/map.js";
 import { shuffleOfAggregator } from "../steps/reduce.js";
-import { keyFilterAt, shuffleOfJoin } from "./key-filter.js";
 
 export const join: OperatorKind<StepOf<"join">> = {
   join: ({ name, of, other, kind }, at) => ({
@@ -13,25 +13,7 @@ export const join: OperatorKind<StepOf<"join">> = {
     step: `"${name}"`,
     folds: [foldOf(of, at), foldOf(other, at)],
   }),
-  shuffle: (_step, at, exchange) => shuffleOfJoin(at, exchange),
-  write({ name }, emit, at, { isKeys }) {
-    if (isKeys) return ofPairs(emit);
-    const filter = keyFilterAt(at, `"${name}"`);
-    if (filter === undefined) return ofPairs(emit);
-    const pairs = ofPairs((key, value) => {
-      if (filter.passes(key)) emit(key, value);
-    });
-    return {
-      ...pairs,
-      // The generated code builds a pair's value only if its key passes the filter.
-      generate: ({ pair, code: row }, code) =>
-        code.line(
-          pair === undefined
-            ? `${code.bind(pairs.push)}(${row});`
-            : `if (${code.bind(filter)}.passes(${pair[0]})) ${code.bind(emit)}(${pair[0]}, ${pair[1].code});`,
-        ),
-    };
-  },
+  shuffle: (_step, _at, exchange) => (exchange === undefined ? {} : { reduce: identity() }),
   read(_step, next, { id, pipeline, stage, mayBeModified }) {
     const take = pairsTo(next);
     if (!copiesMatches(mayBeModified)) return { take };

@@ -35,13 +35,6 @@ import type { EmitFunction } from "./emitter.js";
 import type { MergePort } from "./merge-port.js";
 import type { TaskPath } from "./task-path.js";
 
-/** The hashes of one task's join keys, from which a Bloom filter for the other side of the join is built. */
-export interface KeyHashes {
-  readonly hashes: Int32Array | undefined;
-  /** A few sample keys of different types, for checking that both sides use the same key types. */
-  readonly examples: readonly unknown[];
-}
-
 /** The files that a task writes. */
 export interface ProgramOutputs {
   /** The format of the main output, which takes the pairs if the task writes no shuffle. */

@@ -14,7 +14,6 @@ import { HeldRows, type SortedRows } from "../shuffle/held-rows.js";
 import { LimitedTarget } from "../shuffle/limited-target.js";
 import type { EmitTarget } from "../shuffle-spec.js";
 import type { AttemptOptions, Partitioning, ReduceAttemptResult } from "./attempt-options.js";
-import { HashedKeys } from "./hashed-keys.js";
 import { compressionOf } from "./shuffle-compression.js";
 
 type ExchangesOptions = AttemptOptions & Partial<Partitioning>;
@@ -72,7 +71,7 @@ export class Exchanges {
 
   /**
    * The task's single collector, for callers that fill it in bulk instead of calling `emit`. It is
-   * `undefined` if there are several exchanges, or if pairs must first be limited, hashed or aggregated.
+   * `undefined` if there are several exchanges, or if pairs must first be limited or aggregated.
    */
   get only(): Collector | undefined {
     const [first] = this.#open;
@@ -95,7 +94,7 @@ export class Exchanges {
     }, 0);
   }
 
-  /** Passes buffered partial aggregates and key hashes to the collectors. Call it before `finish`. */
+  /** Passes buffered partial aggregates to the collectors. Call it before `finish`. */
   flush(): void {
     for (const { flush } of this.#open) flush?.();
   }
@@ -179,10 +178,6 @@ function openExchange(
   if (shuffle.limit !== undefined) {
     const target = new LimitedTarget(collector, shuffle.limit);
     return { collector, takesPairs: false, target, direct: target };
-  }
-  if (shuffle.hashesMax !== undefined) {
-    const target = new HashedKeys(collector, Math.min(shuffle.hashesMax, tableBytes() / 8));
-    return { collector, takesPairs: false, target, flush: () => target.flush() };
   }
   const open = aggregation.open(collector, { observer, tableBytes });
   const direct = open.groups ?? (aggregation.combine === shuffle.firsts ? collector.buffer : undefined);

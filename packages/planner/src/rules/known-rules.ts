@@ -1,6 +1,5 @@
 import { broadcastJoin } from "./broadcast-join.js";
 import { compareRecomputed } from "./compare-recomputed.js";
-import { filterJoin } from "./filter-join.js";
 import { keepPartitions } from "./keep-partitions.js";
 import { parseLate } from "./parse-late.js";
 import { partialAggregation } from "./partial-aggregation.js";
@@ -22,7 +21,6 @@ export const knownRules: readonly Rule[] = [
   reduceInJoin,
   topN,
   broadcastJoin,
-  filterJoin,
   storeRows,
   compareRecomputed,
   splitPartitions,

@@ -40,9 +40,7 @@ export function combinesOf(draft: Draft, graph: StepGraph, layout: Layout): Stag
     return undefined;
   // A side value is read segment by segment, so merged segments would give it another order.
   const isMerged = exchanges.every(
-    ({ by, partitions, isKeys, awaits }) =>
-      awaits === undefined &&
-      (partitions === "all" || (!isKeys && layout.needs[by ?? -1]?.type === "shuffle")),
+    ({ by, partitions }) => partitions === "all" || layout.needs[by ?? -1]?.type === "shuffle",
   );
   // `mergeSegments` joins segments of one exchange only.
   if (!isMerged || exchanges.length > 1) return undefined;

@@ -133,8 +133,7 @@ export class Layout {
       const { type } = this.#graph.steps[id]!;
       return this.needs[id]!.type === "source" || (type !== "filter" && rowByRow.includes(type));
     };
-    const isShuffled = exchanges.length > 0 && exchanges.every(({ awaits }) => awaits === undefined);
-    return !isStored && isShuffled && within.every(keeps);
+    return !isStored && exchanges.length > 0 && within.every(keeps);
   }
 
   /** The steps that read the stage's shuffles count too, because it calls their key functions. */
@@ -175,7 +174,7 @@ export class Layout {
 
   /**
    * Returns the exchanges that hold a side value. If `id` is a join, returns the exchange that holds its
-   * broadcast table or its filter keys.
+   * broadcast table.
    */
   placesOfValue(id: number): readonly Wanted[] {
     const needs = this.needs[id]!;
@@ -218,13 +217,12 @@ export class Layout {
     return this.#levels[id]! + (this.#decided.stored.has(id) ? 1 : 0);
   }
 
-  #levelOfExchange({ of, by, isStored, spread, unless, awaits }: Wanted): number {
+  #levelOfExchange({ of, by, isStored, spread, unless }: Wanted): number {
     if (isStored) return this.#levels[of]!;
     const level = Math.max(
       this.#levelAfter(of),
       this.#checkLevels.get(by) ?? 0,
       unless === undefined ? 0 : this.#levels[unless]! + 1,
-      awaits === undefined ? 0 : this.#levelOfExchange(this.placesOfValue(awaits)[0]!) + 1,
     );
     return this.#isSampled(spread) ? level + 1 : level;
   }
@@ -245,7 +243,6 @@ export class Layout {
       const sides = needs.type === "shuffle" && !absorbed.has(id) ? needs.sides.flat() : [];
       const values = [
         ...this.valuesOf([id], seen),
-        ...sides.flatMap(({ awaits }) => awaits ?? []),
         ...(endsLoop(steps[id]!) ? [id] : []),
       ];
       const stored = this.#decided.stored.has(id) ? [storeOf(id)] : [];
@@ -256,8 +253,8 @@ export class Layout {
   }
 
   /** Returns a text that is equal for exchanges that can be shared. */
-  nameOf({ of, by, side, isStored, isKeys, unless = this.#graph.steps[of]!.unless }: Wanted): string {
-    return [of, by, side, isStored, isKeys, unless].join();
+  nameOf({ of, by, side, isStored, unless = this.#graph.steps[of]!.unless }: Wanted): string {
+    return [of, by, side, isStored, unless].join();
   }
 
   #drafts(): readonly Draft[] {

@@ -227,15 +227,13 @@ class StageList {
       ...(!isStored && where.has(head) ? { where: where.get(head)! } : {}),
       ...(this.#layout.keepsRows(draft) && { keepsRows: true }),
       exchanges: exchanges.map(
-        ({ partitions: _all, spread: _spread, unless: _unless, awaits: _awaits, ...exchange }) => ({
+        ({ partitions: _all, spread: _spread, unless: _unless, ...exchange }) => ({
           ...exchange,
           ...this.#taskLimitOf(exchange.by),
         }),
       ),
       outputs,
-      values: [...this.#layout.valuesOf(within), ...exchanges.flatMap(({ awaits }) => awaits ?? [])].sort(
-        (a, b) => a - b,
-      ),
+      values: this.#layout.valuesOf(within).toSorted((a, b) => a - b),
       ...Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0)),
     };
   }

@@ -4,8 +4,7 @@ import { commonTypes, joinedTypes } from "../field-types.js";
 import { type BundledFunctions, fieldsReadBy } from "../function-fields.js";
 import { checkFields, fieldList, type Schema, StepMistake, schemaOf, shown } from "../schema.js";
 import type { Size, Sizes } from "../size.js";
-import type { FieldMatch } from "../step-kind.js";
-import { joinedSides, type StepKind } from "../step-kind.js";
+import type { FieldMatch, StepKind } from "../step-kind.js";
 
 export type Condition = (left: unknown, right: unknown) => unknown;
 
@@ -115,7 +114,8 @@ export const joinOn: StepKind<JoinOnStep> = {
       return { type: "sameTask", of: inputs[1 - side]!, table };
     }
     const cut = keepsUnmatched(kind, 1) ? "keys" : "rows";
-    return { type: "shuffle", ...joinedSides(inputs, place), tasks: "partitions", cut };
+    const sides = inputs.map((input, n) => [{ of: input, by: place.id, side: n, partitions: "all" } as const]);
+    return { type: "shuffle", sides, tasks: "partitions", cut };
   },
   args: ({ left, right, kind, where }) => [left, right, kind, ...(where ? ["where"] : [])],
   schema({ kind }, [left, right]) {
@@ -136,5 +136,5 @@ export const joinOn: StepKind<JoinOnStep> = {
   keepsGroups: undefined,
   describe: ({ name, kind, where }, { isHead }) =>
     `${name} (${kind}${where ? ", with a condition" : ""}), by ${isHead ? "sorting both sides" : "a broadcast table"}`,
-  describeWrite: ({ name }, { isKeys }) => `send the ${isKeys ? "hashes of the keys" : "rows"} to "${name}"`,
+  describeWrite: ({ name }) => `send the rows to "${name}"`,
 };

@@ -1,6 +1,6 @@
 import type { JoinKind } from "@fanfold/job";
 import { fieldsReturnedBy } from "../function-fields.js";
-import { byKey, type FieldMatch, joinedSides, type StepKind } from "../step-kind.js";
+import { byKey, type FieldMatch, type StepKind } from "../step-kind.js";
 import { joinedSize } from "./join-on.js";
 import type { KeyByStep } from "./key-by.js";
 import type { MapStep } from "./map.js";
@@ -41,8 +41,7 @@ export const join: StepKind<JoinStep> = {
     });
     const absorbs = folded.flat();
     const cut = absorbs.length > 0 || kind === "right" || kind === "full" ? "keys" : "rows";
-    const filtered = place.decided.filters.has(place.id) && joinedSides([of, other], place);
-    return { type: "shuffle", sides, ...filtered, tasks: "partitions", cut, absorbs };
+    return { type: "shuffle", sides, tasks: "partitions", cut, absorbs };
   },
   args: ({ kind }) => kind,
   functions: undefined,
@@ -55,5 +54,4 @@ export const join: StepKind<JoinStep> = {
   size: joinedSize,
   keepsGroups: undefined,
   describe: ({ kind }) => `join by key (${kind})`,
-  describeWrite: ({ name }, { isKeys }) => (isKeys ? `send the hashes of the keys to "${name}"` : undefined),
 };
