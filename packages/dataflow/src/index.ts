@@ -60,11 +60,11 @@ export type {
   MapAttemptResult,
 } from "./task/attempt-options.js";
 export type { OutputFile } from "./task/attempt-outputs.js";
-export { runParts } from "./task/combined-partitions.js";
-export { canCombineParts, combineParts } from "./task/combined-parts.js";
+export { runParts } from "./runs/combined-partitions.js";
+export { canCombineParts, combineParts } from "./runs/combined-parts.js";
 export { LateCall, noteOwnResources } from "./task/late-calls.js";
-export { localAttempts } from "./task/local-attempts.js";
-export { type PlanHost, type PlannedJob, PlanRun, plannedTaskOf } from "./task/plan-run.js";
+export { localAttempts } from "./runs/local-attempts.js";
+export { type PlanHost, type PlannedJob, PlanRun, plannedTaskOf } from "./runs/plan-run.js";
 export {
   type PathOptions,
   recordPathOf,
@@ -76,7 +76,7 @@ export {
   runSampleAttempt,
   runTask,
   type TaskOutcome,
-} from "./task/run-task.js";
+} from "./runs/run-task.js";
 export type { SkipListener } from "./task/skips.js";
-export { type TaskInputs, taskOptionsOf } from "./task/task-options.js";
+export { type TaskInputs, taskOptionsOf } from "./runs/task-options.js";
 export { nameAttempt, printKey, printRow } from "./user-error.js";

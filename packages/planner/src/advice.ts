@@ -1,6 +1,6 @@
 /** Returns advice on what the user could change so that the planner's rules save more time. */
 import { aggregatesNumbers, type FieldCondition, isSwitchedOff, type Plan, readerFacts } from "@fanfold/job";
-import { fieldsNamedIn, fieldsReadBy } from "./function-fields.js";
+import { fieldsNamedIn, fieldsReadBy } from "./source/function-fields.js";
 import { nameOf, type PipelineSteps } from "./pipeline-steps.js";
 import { type PlanHints, StepGraph } from "./step-graph.js";
 import { fieldsOfCondition } from "./steps/join-on.js";

@@ -7,9 +7,9 @@
 import { type ColumnSpec, declaredColumnsOf } from "@fanfold/job";
 import { cannot } from "./effects/effects.js";
 import type { ColumnTypes, FieldType, TypeEntries, TypeEntry } from "./field-types.js";
-import { fieldsNamedIn, mayAddFields, objectReturnedBy } from "./function-fields.js";
+import { fieldsNamedIn, mayAddFields, objectReturnedBy } from "./source/function-fields.js";
 import type { PipelineSteps, Step } from "./pipeline-steps.js";
-import { hasSimpleSource } from "./simple-source.js";
+import { hasSimpleSource } from "./source/simple-source.js";
 import { functionsOf, kindOf } from "./steps/known-steps.js";
 import { unwrapped } from "./user-function.js";
 

@@ -1,7 +1,7 @@
 export { adviceOn } from "./advice.js";
 export { stepsOfPipeline } from "./builder/builder.js";
 export { mapperBehind, promiseRefused } from "./builder/job-pairs.js";
-export { bundleParts, ownModules } from "./bundle-parts.js";
+export { bundleParts, ownModules } from "./source/bundle-parts.js";
 export { withoutSite } from "./call-site.js";
 export {
   Chain,
@@ -26,7 +26,7 @@ export { columnsOfStep, typesOfAll } from "./column-types.js";
 export type { Effects } from "./effects/effects.js";
 export { rightField } from "./effects/field-uses.js";
 export { codeOf, noteBundle } from "./effects/job-code.js";
-export { builtInEqualTo } from "./emitted-fields.js";
+export { builtInEqualTo } from "./source/emitted-fields.js";
 export { type Fingerprint, fingerprintsOf, plainText, shapeOf } from "./fingerprint.js";
 export {
   type Fields,
@@ -34,19 +34,19 @@ export {
   fieldsOfAggregators,
   fieldsReadBy,
   onlyReadsFields,
-} from "./function-fields.js";
+} from "./source/function-fields.js";
 export {
   canonicalSource,
   isQuick,
   reachesOutside,
   sortsFirst,
   usesParameter,
-} from "./function-source.js";
-export { importsIn } from "./imports-in.js";
+} from "./source/function-source.js";
+export { importsIn } from "./source/imports-in.js";
 export { fieldAdvice } from "./missing-fields.js";
 export { fieldsWithConstants, needsIdentity } from "./needs-identity.js";
-export { type OuterNames, outerNamesIn, outerNamesOf } from "./outer-names.js";
-export { type OuterPath, type OuterUses, outerUsesOf } from "./outer-uses.js";
+export { type OuterNames, outerNamesIn, outerNamesOf } from "./source/outer-names.js";
+export { type OuterPath, type OuterUses, outerUsesOf } from "./source/outer-uses.js";
 export { isPersisted, nameOf, type PipelineSteps, type Step, type StepOutput } from "./pipeline-steps.js";
 export { planOf } from "./plan-of.js";
 export { planWarnings } from "./plan-warnings.js";

@@ -5,7 +5,7 @@ import { type FieldUse, type FieldUses, rightField } from "./effects/field-uses.
 import type { PipelineSteps } from "./pipeline-steps.js";
 import { shown } from "./schema.js";
 import { kindOf } from "./steps/known-steps.js";
-import { TopFunctions } from "./syntax-tree.js";
+import { TopFunctions } from "./source/syntax-tree.js";
 import { rowFunctionsOf, type TracedRows, tracedRows } from "./traced-rows.js";
 
 interface MissingField extends Warning {

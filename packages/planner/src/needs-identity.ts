@@ -1,5 +1,5 @@
 import { joinedEffects } from "./effects/effects.js";
-import { objectReturnedBy } from "./function-fields.js";
+import { objectReturnedBy } from "./source/function-fields.js";
 import type { Step } from "./pipeline-steps.js";
 import { kindOf } from "./steps/known-steps.js";
 

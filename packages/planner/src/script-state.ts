@@ -4,7 +4,7 @@
  *
  * The bundler gives each top-level variable a name that nothing shadows, so a path such as `config.limit` identifies a value.
  */
-import { ownModules } from "./bundle-parts.js";
+import { ownModules } from "./source/bundle-parts.js";
 import { changedBy } from "./effects/built-ins.js";
 import {
   type AnyNode,
@@ -16,7 +16,7 @@ import {
   nameOf,
   nodesOf,
   sourceCharsMax,
-} from "./syntax-tree.js";
+} from "./source/syntax-tree.js";
 
 /** Top-level code, with the paths to which it gives a value. */
 interface Definition {

@@ -21,7 +21,7 @@ import {
   nameOf,
   nodesOf,
   treeOf,
-} from "./syntax-tree.js";
+} from "./source/syntax-tree.js";
 import type { UserFunction } from "./user-function.js";
 
 /** The name that stands for a whole row, or for the value of a pair. */

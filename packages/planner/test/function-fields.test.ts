@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { fieldsCopiedBy, fieldsMadeBy, fieldsReadBy } from "../src/function-fields.js";
-import { TopFunctions } from "../src/syntax-tree.js";
+import { fieldsCopiedBy, fieldsMadeBy, fieldsReadBy } from "../src/source/function-fields.js";
+import { TopFunctions } from "../src/source/syntax-tree.js";
 
 const made = (source: string) => new Function(`return ${source}`)() as () => unknown;
 

@@ -1,8 +1,8 @@
 /** A function must give the same result, or the same error, for a row with only the paths that it is said to read. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { outermost, pathsReadBy } from "../src/function-paths.js";
-import { TopFunctions } from "../src/syntax-tree.js";
+import { outermost, pathsReadBy } from "../src/source/function-paths.js";
+import { TopFunctions } from "../src/source/syntax-tree.js";
 
 const helpers = `
 function nameOf(account) { return account.b; }

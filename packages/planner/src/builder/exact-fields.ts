@@ -6,7 +6,7 @@
 
 import { digitsOf, isDecimalType, isExactTime, isExactType, type Warning } from "@fanfold/job";
 import { type Certainty, typesOfAll } from "../column-types.js";
-import { fieldsReturnedBy, mayAddFields } from "../function-fields.js";
+import { fieldsReturnedBy, mayAddFields } from "../source/function-fields.js";
 import { type LostField, nameOf, type PipelineSteps, type Step, type StepOutput } from "../pipeline-steps.js";
 import { shown } from "../schema.js";
 import type { FieldMatch, FieldUse, Operands, TypedPlace } from "../step-kind.js";

@@ -13,8 +13,8 @@ import {
   topK,
   withWarningsOf,
 } from "@fanfold/job";
-import { usesParameter } from "../function-source.js";
-import { treeOf } from "../syntax-tree.js";
+import { usesParameter } from "../source/function-source.js";
+import { treeOf } from "../source/syntax-tree.js";
 import { wrapping } from "../user-function.js";
 
 type AnyAggregator = Aggregator<unknown, unknown>;

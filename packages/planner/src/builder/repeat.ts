@@ -1,5 +1,5 @@
 /** Plans every round of a loop, one after the other. So each round has steps and progress of its own, and nothing is planned at run time. */
-import { hasDefaultAt } from "../function-source.js";
+import { hasDefaultAt } from "../source/function-source.js";
 import { shown } from "../schema.js";
 import { Planned, PlannedValue } from "./planned.js";
 import { KeyedRows, PlannedRows } from "./planned-rows.js";

@@ -4,7 +4,7 @@ import { FanfoldError, hasLateFields, isSwitchedOff, type Warning, WarningList }
 import { atSite, CallSite } from "../call-site.js";
 import { typesOfAll } from "../column-types.js";
 import { cannot, joinedEffects } from "../effects/effects.js";
-import { mayAddFields } from "../function-fields.js";
+import { mayAddFields } from "../source/function-fields.js";
 import { nameIn, type PipelineSteps, type Step } from "../pipeline-steps.js";
 import { shown } from "../schema.js";
 import type { Round } from "../step-kind.js";

@@ -1,5 +1,5 @@
 /** The built-in functions and methods whose effects are known. A call of anything else has unknown effects. */
-import { type AnyNode, assignedBy, calledName, nameOf } from "../syntax-tree.js";
+import { type AnyNode, assignedBy, calledName, nameOf } from "../source/syntax-tree.js";
 import { type Call, type Heap, type Kind, type Thing, union, type Value } from "./heap.js";
 
 type Model = (heap: Heap, call: Call) => Value;

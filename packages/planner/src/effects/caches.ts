@@ -2,7 +2,7 @@
  * Recognizes the writes that only fill a cache: a lazy constant, or an entry that depends on nothing but its key. Each process may have its own
  * copy of such a variable, so it deserves no warning. It is still no reason for an optimization.
  */
-import { type AnyNode, type FunctionNode, forEachChild, nameOf, nodesOf } from "../syntax-tree.js";
+import { type AnyNode, type FunctionNode, forEachChild, nameOf, nodesOf } from "../source/syntax-tree.js";
 import type { Scopes } from "./scopes.js";
 
 /** @param node an assignment or a call in the function `f` */

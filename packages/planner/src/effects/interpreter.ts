@@ -11,7 +11,7 @@ import {
   forEachChild,
   leavesOf,
   nameOf,
-} from "../syntax-tree.js";
+} from "../source/syntax-tree.js";
 import { callMethod, callValue, globals, writingMethods } from "./built-ins.js";
 import { fillsCache } from "./caches.js";
 import { type Answer, allAnswers, type Effects, effectNames, type PlainArguments } from "./effects.js";

@@ -1,6 +1,6 @@
 /** Finds a function in its job's own files, so that the analysis can follow its helpers and constants. */
-import { ownModules } from "../bundle-parts.js";
-import { type AnyNode, moduleOf, sourceCharsMax, treeOf } from "../syntax-tree.js";
+import { ownModules } from "../source/bundle-parts.js";
+import { type AnyNode, moduleOf, sourceCharsMax, treeOf } from "../source/syntax-tree.js";
 import type { UserFunction } from "../user-function.js";
 import { allAnswers, type Effects, joinedEffects, noEffects, type PlainArguments } from "./effects.js";
 import type { FieldUses } from "./field-uses.js";

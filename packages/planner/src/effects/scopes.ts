@@ -1,5 +1,5 @@
 /** Resolves the names in some source to their variables, and finds where each variable gets its values. */
-import { type AnyNode, assignedBy, calledName, forEachChild, leavesOf, nameOf } from "../syntax-tree.js";
+import { type AnyNode, assignedBy, calledName, forEachChild, leavesOf, nameOf } from "../source/syntax-tree.js";
 import { changedBy } from "./built-ins.js";
 
 export interface Variable {

@@ -2,7 +2,7 @@
  * Notes what a function does with the fields of its row, in a run of the interpreter of its own. There, each field and each
  * literal is an abstract object too. A use counts only if its operand can be nothing but that field.
  */
-import { type AnyNode, nameOf } from "../syntax-tree.js";
+import { type AnyNode, nameOf } from "../source/syntax-tree.js";
 import type { FieldUse, FieldUses, Operand, Origins } from "./field-uses.js";
 import { type Heap, Thing, type Value } from "./heap.js";
 

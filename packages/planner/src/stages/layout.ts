@@ -7,7 +7,7 @@
  * has a *level*, and reads only from stages with lower levels.
  */
 
-import { mayBeCostly } from "../costly-functions.js";
+import { mayBeCostly } from "../source/costly-functions.js";
 import type { Decisions } from "../decisions.js";
 import { type Effects, joinedEffects } from "../effects/effects.js";
 import type { Step } from "../pipeline-steps.js";

@@ -1,6 +1,6 @@
 import { type Aggregator, aggregatorSignature } from "@fanfold/job";
-import { fieldsOfAggregators } from "../function-fields.js";
-import { pathsOfAggregators } from "../function-paths.js";
+import { fieldsOfAggregators } from "../source/function-fields.js";
+import { pathsOfAggregators } from "../source/function-paths.js";
 import { sameSize } from "../size.js";
 import type { StepKind } from "../step-kind.js";
 import { functionsOfAggregator } from "../user-function.js";

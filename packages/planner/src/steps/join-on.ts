@@ -1,7 +1,7 @@
 import type { JoinOnKind } from "@fanfold/job";
 import type { JoinFields } from "../decisions.js";
 import { commonTypes, joinedTypes } from "../field-types.js";
-import { type BundledFunctions, fieldsReadBy } from "../function-fields.js";
+import { type BundledFunctions, fieldsReadBy } from "../source/function-fields.js";
 import { checkFields, fieldList, type Schema, StepMistake, schemaOf, shown } from "../schema.js";
 import type { Size, Sizes } from "../size.js";
 import type { FieldMatch, StepKind } from "../step-kind.js";

@@ -1,5 +1,5 @@
 import type { JoinKind } from "@fanfold/job";
-import { fieldsReturnedBy } from "../function-fields.js";
+import { fieldsReturnedBy } from "../source/function-fields.js";
 import { byKey, type FieldMatch, type StepKind } from "../step-kind.js";
 import { joinedSize } from "./join-on.js";
 import type { KeyByStep } from "./key-by.js";

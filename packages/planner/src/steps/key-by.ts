@@ -1,6 +1,6 @@
 import type { FieldPath, Key } from "@fanfold/job";
-import { type Fields, fieldsReadBy, unionOf } from "../function-fields.js";
-import { pathsReadBy } from "../function-paths.js";
+import { type Fields, fieldsReadBy, unionOf } from "../source/function-fields.js";
+import { pathsReadBy } from "../source/function-paths.js";
 import { sameSize } from "../size.js";
 import type { StepKind } from "../step-kind.js";
 

@@ -1,6 +1,6 @@
 import { sameTypes } from "../field-types.js";
-import { copiesIn, fieldsReadBy, unionOf } from "../function-fields.js";
-import { pathsReadBy } from "../function-paths.js";
+import { copiesIn, fieldsReadBy, unionOf } from "../source/function-fields.js";
+import { pathsReadBy } from "../source/function-paths.js";
 import { keptShare, sameSize } from "../size.js";
 import type { RowFunction, SideSteps, StepKind } from "../step-kind.js";
 

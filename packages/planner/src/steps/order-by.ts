@@ -1,5 +1,5 @@
 import { sameTypes } from "../field-types.js";
-import { unionOf } from "../function-fields.js";
+import { unionOf } from "../source/function-fields.js";
 import { checkFields, fieldList, type Schema } from "../schema.js";
 import { sameSize } from "../size.js";
 import type { StepKind } from "../step-kind.js";

@@ -7,7 +7,7 @@ import {
   mergesStates,
   partsWithin,
 } from "@fanfold/job";
-import { fieldsOfAggregators } from "../function-fields.js";
+import { fieldsOfAggregators } from "../source/function-fields.js";
 import { groupedSize } from "../size.js";
 import {
   byKey,

@@ -1,7 +1,7 @@
 /** `split` chooses a branch for each row, and each `branch` step passes on the rows of one branch. */
 import { sameTypes } from "../field-types.js";
-import { fieldsReadBy, unionOf } from "../function-fields.js";
-import { pathsReadBy } from "../function-paths.js";
+import { fieldsReadBy, unionOf } from "../source/function-fields.js";
+import { pathsReadBy } from "../source/function-paths.js";
 import { sameSize } from "../size.js";
 import type { RowFunction, SideSteps, StepKind } from "../step-kind.js";
 

@@ -6,7 +6,7 @@ import {
   type WindowCall,
 } from "@fanfold/job";
 import { type ColumnTypes, counted, type FieldType, type TypeEntry, typeOfResult } from "../field-types.js";
-import { fieldsOfAggregators, unionOf } from "../function-fields.js";
+import { fieldsOfAggregators, unionOf } from "../source/function-fields.js";
 import { fieldList, StepMistake, schemaOf, shown } from "../schema.js";
 import { sameSize } from "../size.js";
 import type { FieldUse, StepKind } from "../step-kind.js";

@@ -1,6 +1,6 @@
 import type { TypeEntry } from "../field-types.js";
-import { fieldsReadBy, unionOf } from "../function-fields.js";
-import { pathsReadBy } from "../function-paths.js";
+import { fieldsReadBy, unionOf } from "../source/function-fields.js";
+import { pathsReadBy } from "../source/function-paths.js";
 import { schemaOf } from "../schema.js";
 import { sameSize } from "../size.js";
 import type { RowFunction, SideSteps, StepKind } from "../step-kind.js";

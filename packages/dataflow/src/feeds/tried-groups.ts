@@ -8,8 +8,8 @@ import type { Pace } from "../pace.js";
 import { errorOfDeath, type RowWatch } from "../row-watch.js";
 import { printKey, printRow } from "../user-error.js";
 import { isTransient } from "./record-retries.js";
-import type { Skips } from "./skips.js";
-import { isBadRecord, type Trial } from "./trial.js";
+import type { Skips } from "../task/skips.js";
+import { isBadRecord, type Trial } from "../task/trial.js";
 
 /** A cursor over groups, which advances one key at a time. */
 export type Groups = Pick<GroupStream, "nextGroup" | "keyOfGroup" | "group" | "records">;

@@ -14,7 +14,7 @@ import {
   perFunction,
   sourceOf,
 } from "./syntax-tree.js";
-import type { UserFunction } from "./user-function.js";
+import type { UserFunction } from "../user-function.js";
 
 /** Names of fields; `undefined` stands for the whole row. */
 export type Fields = ReadonlySet<string> | undefined;

@@ -9,8 +9,8 @@ import type { PendingRows, ReduceChain } from "../program/program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import { addWorkFolder } from "../segment/work-area.js";
 import type { Shuffle } from "../shuffle-spec.js";
-import type { Attempt, Feed } from "./attempt.js";
-import type { ReduceAttemptOptions } from "./attempt-options.js";
+import type { Attempt, Feed } from "../task/attempt.js";
+import type { ReduceAttemptOptions } from "../task/attempt-options.js";
 import { ShuffledSide } from "./shuffled-side.js";
 import { type Groups, TriedGroups } from "./tried-groups.js";
 

@@ -1,7 +1,7 @@
 /** Runs one attempt of a task, for executors, replays, law checks and the simulation. */
 import { FanfoldError } from "@fanfold/job";
 import { slicesOfPiece } from "../shuffle/partition-piece.js";
-import { runAttempt } from "./attempt.js";
+import { runAttempt } from "../task/attempt.js";
 import type {
   AttemptPorts,
   MapAttemptOptions,
@@ -10,14 +10,14 @@ import type {
   ReduceAttemptResult,
   SampleAttemptOptions,
   SampleAttemptResult,
-} from "./attempt-options.js";
-import { CallFeed } from "./call-feed.js";
-import { HeldFeed } from "./held-feed.js";
-import { JoinFeed } from "./join-feed.js";
-import { MergeFeed } from "./merge-feed.js";
-import { glimpsesOf } from "./sampled-split.js";
-import { ShuffleFeed } from "./shuffle-feed.js";
-import { SplitFeed } from "./split-feed.js";
+} from "../task/attempt-options.js";
+import { CallFeed } from "../feeds/call-feed.js";
+import { HeldFeed } from "../feeds/held-feed.js";
+import { JoinFeed } from "../feeds/join-feed.js";
+import { MergeFeed } from "../feeds/merge-feed.js";
+import { glimpsesOf } from "../feeds/sampled-split.js";
+import { ShuffleFeed } from "../feeds/shuffle-feed.js";
+import { SplitFeed } from "../feeds/split-feed.js";
 
 export type TaskOptions = MapAttemptOptions | SampleAttemptOptions | ReduceAttemptOptions;
 

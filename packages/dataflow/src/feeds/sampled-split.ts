@@ -5,7 +5,7 @@
 import type { InputRange, Split } from "@fanfold/job";
 import { readerFacts } from "@fanfold/job";
 import type { RecordBatch } from "@fanfold/records";
-import type { SampleAttemptOptions } from "./attempt-options.js";
+import type { SampleAttemptOptions } from "../task/attempt-options.js";
 
 /**
  * Returns small byte ranges, spread evenly over a split, because reading the whole split would cost as much

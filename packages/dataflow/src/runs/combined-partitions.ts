@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { notePath, type TaskParts, WarningList } from "@fanfold/job";
 import type { AttemptSettings } from "../attempt-settings.js";
 import { addWorkFolder } from "../segment/work-area.js";
-import type { Partitioning } from "./attempt-options.js";
+import type { Partitioning } from "../task/attempt-options.js";
 import { mergeSegments } from "./combined-parts.js";
 import type { TaskOutcome } from "./run-task.js";
 

@@ -6,7 +6,7 @@ import type { AttemptSettings } from "../attempt-settings.js";
 import { budgetOf } from "../attempt-settings.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import type { Compiled, StageOfTask } from "../stage/compile.js";
-import type { Partitioning } from "./attempt-options.js";
+import type { Partitioning } from "../task/attempt-options.js";
 import type { TaskOptions } from "./run-task.js";
 import { startWarnings } from "./start-warnings.js";
 

@@ -24,10 +24,10 @@ import { UsedKeys } from "../calls/used-keys.js";
 import { GroupStream } from "../group/group-stream.js";
 import type { CallChain } from "../program/program.js";
 import { removeWorkFolder } from "../segment/work-area.js";
-import type { Attempt, Feed } from "./attempt.js";
-import type { ReduceAttemptOptions } from "./attempt-options.js";
+import type { Attempt, Feed } from "../task/attempt.js";
+import type { ReduceAttemptOptions } from "../task/attempt-options.js";
 import { PartitionFeed } from "./partition-feed.js";
-import { skippedRowOf } from "./shortened-row.js";
+import { skippedRowOf } from "../task/shortened-row.js";
 import { StoredResults } from "./stored-results.js";
 
 /** One distinct input row. Equal rows share it, and so share one call. */

@@ -1,7 +1,7 @@
 /** Reads the source of users' functions. */
 import { type AnyNode, type Function as FunctionNode, parse, parseExpressionAt } from "acorn";
 import { bundleParts } from "./bundle-parts.js";
-import type { UserFunction } from "./user-function.js";
+import type { UserFunction } from "../user-function.js";
 
 export type { AnyNode, FunctionNode };
 

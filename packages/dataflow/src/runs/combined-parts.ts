@@ -18,8 +18,8 @@ import { readSegmentIndex } from "../segment/segment-index.js";
 import { type SegmentSummary, SegmentWriter } from "../segment/segment-writer.js";
 import { SpilledRuns } from "../shuffle/spilled-runs.js";
 import type { Compiled, StageOfTask } from "../stage/compile.js";
-import type { AttemptOptions, Partitioning } from "./attempt-options.js";
-import { type CompressionOptions, compressionOf } from "./shuffle-compression.js";
+import type { AttemptOptions, Partitioning } from "../task/attempt-options.js";
+import { type CompressionOptions, compressionOf } from "../task/shuffle-compression.js";
 
 /**
  * Whether the segments of a stage's tasks can be merged without any effect on the job's result. The tasks must write

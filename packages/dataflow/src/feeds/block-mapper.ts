@@ -21,7 +21,7 @@ import type { Selection } from "../program/program.js";
 import type { MapPath } from "../program/task-path.js";
 import type { Collector } from "../shuffle/collector.js";
 import type { KernelTable } from "../shuffle/number-pairs.js";
-import { type KeyPlan, keyPlanOf } from "./key-plan.js";
+import { type KeyPlan, keyPlanOf } from "../task/key-plan.js";
 
 /** The maximum size of a block that a kernel maps. Only an unusually long line makes a block larger. */
 const blockBytesMax = 256 * 1024;

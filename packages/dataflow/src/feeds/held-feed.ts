@@ -1,8 +1,8 @@
 /** Passes the program the rows of a shuffle that stayed in memory as objects. */
 import type { ReduceChain } from "../program/program.js";
 import type { SortedRows } from "../shuffle/held-rows.js";
-import type { Attempt, Feed } from "./attempt.js";
-import type { ReduceAttemptOptions } from "./attempt-options.js";
+import type { Attempt, Feed } from "../task/attempt.js";
+import type { ReduceAttemptOptions } from "../task/attempt-options.js";
 
 /** Rows are looked up this many at a time, so that the processor waits for their memory at once. */
 const fetchedRows = 256;

@@ -15,7 +15,7 @@ import { isThenable } from "../pace.js";
 import type { ReduceChain } from "../program/program.js";
 import { PlacesStream } from "../segment/places-stream.js";
 import type { RecordStream, RecordView } from "../segment/record-view.js";
-import type { Feed } from "./attempt.js";
+import type { Feed } from "../task/attempt.js";
 import { GatheredOutput } from "./gathered-output.js";
 import { clockInterval, PartitionFeed } from "./partition-feed.js";
 import { RawPairView } from "./raw-pairs.js";

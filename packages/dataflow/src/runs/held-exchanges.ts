@@ -2,7 +2,7 @@
 import { type ExchangePlace, isSwitchedOff, type Stage } from "@fanfold/job";
 import { type PipelineSteps, workOf } from "@fanfold/planner";
 import type { SortedRows } from "../shuffle/held-rows.js";
-import type { RowHolding } from "./attempt-options.js";
+import type { RowHolding } from "../task/attempt-options.js";
 
 const nameOf = ({ stage, exchange }: ExchangePlace): string => `${stage}/${exchange}`;
 

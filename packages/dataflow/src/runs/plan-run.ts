@@ -37,7 +37,7 @@ import { Resources } from "../calls/resources.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import { sliceOf } from "../segment/segment-index.js";
 import type { Compiled } from "../stage/compile.js";
-import type { AttemptPorts } from "./attempt-options.js";
+import type { AttemptPorts } from "../task/attempt-options.js";
 import { runParts } from "./combined-partitions.js";
 import { HeldExchanges } from "./held-exchanges.js";
 import { runTask, type TaskOptions, type TaskOutcome } from "./run-task.js";

@@ -3,7 +3,7 @@
  * lists decide the bytes of outputs, so they stay as released, however much the analysis of effects can prove.
  */
 import { type AnyNode, assignedBy, calledName, declarationsOf, disposes, nodesOf, perFunction } from "./syntax-tree.js";
-import type { UserFunction } from "./user-function.js";
+import type { UserFunction } from "../user-function.js";
 
 const otherSyntax =
   /^(Await|Class|Debugger|Function|Import|Labeled|Meta|Tagged|This|Throw|Try|ArrowFunction)/;

@@ -7,7 +7,7 @@ import type { GatheredLayout } from "@fanfold/records";
 import { looseBytes } from "../segment/block-gatherer.js";
 import type { PlacesStream } from "../segment/places-stream.js";
 import { placeWords } from "../segment/places-stream.js";
-import type { AttemptOutputs } from "./attempt-outputs.js";
+import type { AttemptOutputs } from "../task/attempt-outputs.js";
 
 /**
  * The size of a chunk. It is large enough to need few calls, and small enough to stay in the CPU cache until
