@@ -304,7 +304,8 @@ function checkArrows(file: string, text: string, packageName: string): void {
     /(?:from|import\()\s*"(@fanfold\/([a-z]+)|fanfold)(\/[^"]*)?"/g,
   )) {
     const target = match[2] ?? "fanfold";
-    if (match[3] !== undefined && !["/local", "/internal"].includes(match[3])) breaches.push(`${file}: deep import of ${match[1]}`);
+    if (match[3] !== undefined && !["/local", "/internal"].includes(match[3]))
+      breaches.push(`${file}: deep import of ${match[1]}`);
     if (!allowed.includes(target)) breaches.push(`${file}: ${packageName} may not import ${target}`);
   }
 }

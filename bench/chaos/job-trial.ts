@@ -1,7 +1,15 @@
 /** Jobs of every kind, one after the other, each judged by all it has left behind. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
-import { type ClientOptions, FanfoldError, type JobRun, type JobSummary, runJob, type SubmitOptions, submitJob } from "fanfold";
+import {
+  type ClientOptions,
+  FanfoldError,
+  type JobRun,
+  type JobSummary,
+  runJob,
+  type SubmitOptions,
+  submitJob,
+} from "fanfold";
 import { isPassing } from "fanfold/internal";
 import type { JobKind } from "./job-kinds.js";
 

@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
 import { freePort } from "@fanfold/scripts/free-ports";
-import { type ClientOptions } from "fanfold";
+import type { ClientOptions } from "fanfold";
 import { CoordinatorClient, isPassing } from "fanfold/internal";
 import { repositoryRoot } from "./contender.js";
 

@@ -168,15 +168,12 @@ describe("a join", () => {
     expect(warnings).toEqual([expect.stringContaining('The broadcast side of "join on item" does not fit')]);
   });
 
-  it.each([small, large])(
-    "warns of keys of different types: %i bytes",
-    async (bytes) => {
-      const { warnings } = await runOnFiles(pipeline("string"), files, dir, { sourceBytes: [large, bytes] });
-      const plain = await runOnFiles(pipeline("string"), files, dir);
-      expect(plain.warnings).toHaveLength(1);
-      expect(warnings).toEqual(plain.warnings);
-    },
-  );
+  it.each([small, large])("warns of keys of different types: %i bytes", async (bytes) => {
+    const { warnings } = await runOnFiles(pipeline("string"), files, dir, { sourceBytes: [large, bytes] });
+    const plain = await runOnFiles(pipeline("string"), files, dir);
+    expect(plain.warnings).toHaveLength(1);
+    expect(warnings).toEqual(plain.warnings);
+  });
 });
 
 const write = pythonAnswers<{ path: string; rows: string }, null>(`

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type JobSummary } from "fanfold";
+import type { JobSummary } from "fanfold";
 import { CoordinatorClient } from "fanfold/internal";
 import { beforeEach, describe, expect, it } from "vitest";
 import {

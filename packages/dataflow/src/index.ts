@@ -41,6 +41,18 @@ export { isThenable } from "./pace.js";
 export { type JobProgram, type Program, programOfJob } from "./program/program.js";
 export type { Obstacle, TaskPath } from "./program/task-path.js";
 export type { Death, RowNote, RowWatch } from "./row-watch.js";
+export { runParts } from "./runs/combined-partitions.js";
+export { canCombineParts, combineParts } from "./runs/combined-parts.js";
+export { localAttempts } from "./runs/local-attempts.js";
+export { type PlanHost, type PlannedJob, PlanRun, plannedTaskOf } from "./runs/plan-run.js";
+export {
+  runMapAttempt,
+  runReduceAttempt,
+  runSampleAttempt,
+  runTask,
+  type TaskOutcome,
+} from "./runs/run-task.js";
+export { type TaskInputs, taskOptionsOf } from "./runs/task-options.js";
 export type { SegmentSlice } from "./segment/block-reader.js";
 export { decodeOutline, encodeOutline, type OpenPart, spansOf } from "./segment/outline.js";
 export { segmentFileName } from "./segment/segment-format.js";
@@ -60,23 +72,11 @@ export type {
   MapAttemptResult,
 } from "./task/attempt-options.js";
 export type { OutputFile } from "./task/attempt-outputs.js";
-export { runParts } from "./runs/combined-partitions.js";
-export { canCombineParts, combineParts } from "./runs/combined-parts.js";
 export { LateCall, noteOwnResources } from "./task/late-calls.js";
-export { localAttempts } from "./runs/local-attempts.js";
-export { type PlanHost, type PlannedJob, PlanRun, plannedTaskOf } from "./runs/plan-run.js";
 export {
   type PathOptions,
   recordPathOf,
   taskPathOf,
 } from "./task/record-path.js";
-export {
-  runMapAttempt,
-  runReduceAttempt,
-  runSampleAttempt,
-  runTask,
-  type TaskOutcome,
-} from "./runs/run-task.js";
 export type { SkipListener } from "./task/skips.js";
-export { type TaskInputs, taskOptionsOf } from "./runs/task-options.js";
 export { nameAttempt, printKey, printRow } from "./user-error.js";

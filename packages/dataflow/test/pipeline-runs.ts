@@ -52,7 +52,8 @@ export async function runPipeline(
     source,
   }));
   const outputs: Record<string, unknown[]> = Object.fromEntries(steps.outputs.map(({ name }) => [name, []]));
-  const plan = given.plan ?? (given.rules === undefined ? code.plan(given) : planOf(steps, given, given.rules));
+  const plan =
+    given.plan ?? (given.rules === undefined ? code.plan(given) : planOf(steps, given, given.rules));
   const divisions = plan.stages.map((stage) => {
     if (given.coalesces && stage.coalesces)
       return { pieces: Array.from({ length: partitions }, (_, at) => 1 - (at % 2)), isCoalesced: true };

@@ -5,7 +5,9 @@ import { makeFolder } from "./memory-ports.js";
 import { runPipeline } from "./pipeline-runs.js";
 
 /** The plans that the planner made of these pipelines while it had the rule `filter-join`. */
-const stored: Record<string, Plan> = JSON.parse(readFileSync(new URL("filtered-joins.json", import.meta.url), "utf8"));
+const stored: Record<string, Plan> = JSON.parse(
+  readFileSync(new URL("filtered-joins.json", import.meta.url), "utf8"),
+);
 
 type Sides = Record<"sales" | "items", Rows<{ id: number }>>;
 
@@ -14,7 +16,13 @@ it.each([
   [
     "keyed",
     ({ sales, items }: Sides) => sales.keyBy("id").join("both", items.keyBy("id")),
-    [2, [{ id: 2, price: 5 }, { id: 2, name: "pear" }]],
+    [
+      2,
+      [
+        { id: 2, price: 5 },
+        { id: 2, name: "pear" },
+      ],
+    ],
   ],
 ])("a stored plan with a Bloom filter still gives the matches of a %s join", async (name, join, match) => {
   const folder = makeFolder();

@@ -26,7 +26,7 @@ export {
   type UploadedPart,
 } from "@fanfold/stores";
 export { securedBy } from "@fanfold/transport";
-export { type ClientHandlers, type ClientOptions } from "./client/coordinator-client.js";
+export type { ClientHandlers, ClientOptions } from "./client/coordinator-client.js";
 export { fetchJob, type ReplayedJob } from "./client/fetch-job.js";
 export type { JobEvent } from "./client/job-events.js";
 export { type JobResult, JobRun, type JobRunOptions } from "./client/job-run.js";
@@ -56,7 +56,7 @@ export * from "./definitions.js";
 export { isMain } from "./is-main.js";
 export { from, repeat, saveAll, value } from "./library/from.js";
 export { type Bundle, type BundleOptions, bundleJob } from "./submission/bundle-job.js";
-export { type Submission, type SubmitOptions } from "./submission/submission.js";
+export type { Submission, SubmitOptions } from "./submission/submission.js";
 export type {
   ExplainedStage,
   ExplainOptions,

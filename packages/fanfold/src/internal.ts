@@ -1,5 +1,14 @@
 /** The exports for Fanfold's own command, runners and tests. The published package does not have this entry. */
-export { checkJob, compilePlan, isIdentity, isOutputName, isPortableName, mapperSpecOf, memoryBytesMin, reducersMax } from "@fanfold/job";
+export {
+  checkJob,
+  compilePlan,
+  isIdentity,
+  isOutputName,
+  isPortableName,
+  mapperSpecOf,
+  memoryBytesMin,
+  reducersMax,
+} from "@fanfold/job";
 export { CoordinatorClient, isPassing, whileLeadersChange } from "./client/coordinator-client.js";
 export { HeldOutput } from "./client/held-output.js";
 export { broughtToEngine } from "./client/uploads.js";

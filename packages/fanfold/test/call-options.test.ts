@@ -1,7 +1,16 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type AnyJob, defineJob, type Emit, explainJob, LocalCluster, runJob, submitJob, textLines } from "fanfold";
+import {
+  type AnyJob,
+  defineJob,
+  type Emit,
+  explainJob,
+  LocalCluster,
+  runJob,
+  submitJob,
+  textLines,
+} from "fanfold";
 import { CoordinatorClient } from "fanfold/internal";
 import { checkLaws, testJob } from "fanfold/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";

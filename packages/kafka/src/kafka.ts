@@ -6,12 +6,12 @@ import {
   type JsonLinesOptions,
   jsonLines,
   type MessageFormat,
-  sourceColumns,
   type NestedFields,
   type OptionNames,
   type Source,
   type SourceSpec,
   type SplitsContext,
+  sourceColumns,
   warned,
   warnJob,
 } from "@fanfold/job";

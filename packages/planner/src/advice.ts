@@ -1,7 +1,7 @@
 /** Returns advice on what the user could change so that the planner's rules save more time. */
 import { aggregatesNumbers, type FieldCondition, isSwitchedOff, type Plan, readerFacts } from "@fanfold/job";
-import { fieldsNamedIn, fieldsReadBy } from "./source/function-fields.js";
 import { nameOf, type PipelineSteps } from "./pipeline-steps.js";
+import { fieldsNamedIn, fieldsReadBy } from "./source/function-fields.js";
 import { type PlanHints, StepGraph } from "./step-graph.js";
 import { fieldsOfCondition } from "./steps/join-on.js";
 import { functionsOf, kindOf } from "./steps/known-steps.js";

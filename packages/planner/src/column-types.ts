@@ -7,8 +7,8 @@
 import { type ColumnSpec, declaredColumnsOf } from "@fanfold/job";
 import { cannot } from "./effects/effects.js";
 import type { ColumnTypes, FieldType, TypeEntries, TypeEntry } from "./field-types.js";
-import { fieldsNamedIn, mayAddFields, objectReturnedBy } from "./source/function-fields.js";
 import type { PipelineSteps, Step } from "./pipeline-steps.js";
+import { fieldsNamedIn, mayAddFields, objectReturnedBy } from "./source/function-fields.js";
 import { hasSimpleSource } from "./source/simple-source.js";
 import { functionsOf, kindOf } from "./steps/known-steps.js";
 import { unwrapped } from "./user-function.js";

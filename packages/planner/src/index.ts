@@ -1,7 +1,6 @@
 export { adviceOn } from "./advice.js";
 export { stepsOfPipeline } from "./builder/builder.js";
 export { mapperBehind, promiseRefused } from "./builder/job-pairs.js";
-export { bundleParts, ownModules } from "./source/bundle-parts.js";
 export { withoutSite } from "./call-site.js";
 export {
   Chain,
@@ -26,8 +25,21 @@ export { columnsOfStep, typesOfAll } from "./column-types.js";
 export type { Effects } from "./effects/effects.js";
 export { rightField } from "./effects/field-uses.js";
 export { codeOf, noteBundle } from "./effects/job-code.js";
-export { builtInEqualTo } from "./source/emitted-fields.js";
 export { type Fingerprint, fingerprintsOf, plainText, shapeOf } from "./fingerprint.js";
+export { fieldAdvice } from "./missing-fields.js";
+export { fieldsWithConstants, needsIdentity } from "./needs-identity.js";
+export { isPersisted, nameOf, type PipelineSteps, type Step, type StepOutput } from "./pipeline-steps.js";
+export { planOf } from "./plan-of.js";
+export { planWarnings } from "./plan-warnings.js";
+export { isInInputOrder, orderTestOf, pathToSameGroups } from "./row-order.js";
+export { knownRules } from "./rules/known-rules.js";
+export type { Rule } from "./rules/rule.js";
+export { conditionsOnFiles, listingConditions } from "./rules/skip-data.js";
+export { sameStages, stagesWithOtherShuffles } from "./same-stages.js";
+export type { Schema } from "./schema.js";
+export { scriptWarnings, variablesReadIn } from "./script-state.js";
+export { bundleParts, ownModules } from "./source/bundle-parts.js";
+export { builtInEqualTo } from "./source/emitted-fields.js";
 export {
   type Fields,
   fieldsCopiedBy,
@@ -43,20 +55,8 @@ export {
   usesParameter,
 } from "./source/function-source.js";
 export { importsIn } from "./source/imports-in.js";
-export { fieldAdvice } from "./missing-fields.js";
-export { fieldsWithConstants, needsIdentity } from "./needs-identity.js";
 export { type OuterNames, outerNamesIn, outerNamesOf } from "./source/outer-names.js";
 export { type OuterPath, type OuterUses, outerUsesOf } from "./source/outer-uses.js";
-export { isPersisted, nameOf, type PipelineSteps, type Step, type StepOutput } from "./pipeline-steps.js";
-export { planOf } from "./plan-of.js";
-export { planWarnings } from "./plan-warnings.js";
-export { isInInputOrder, orderTestOf, pathToSameGroups } from "./row-order.js";
-export { knownRules } from "./rules/known-rules.js";
-export type { Rule } from "./rules/rule.js";
-export { conditionsOnFiles, listingConditions } from "./rules/skip-data.js";
-export { sameStages, stagesWithOtherShuffles } from "./same-stages.js";
-export type { Schema } from "./schema.js";
-export { scriptWarnings, variablesReadIn } from "./script-state.js";
 export { foldedChain, type StageWork, workOf } from "./stage-work.js";
 export type { PlanHints } from "./step-graph.js";
 export type { RowFacts, SideSteps, SideValues } from "./step-kind.js";

@@ -4,8 +4,8 @@ import { noDecisions } from "./decisions.js";
 import { type FieldUse, type FieldUses, rightField } from "./effects/field-uses.js";
 import type { PipelineSteps } from "./pipeline-steps.js";
 import { shown } from "./schema.js";
-import { kindOf } from "./steps/known-steps.js";
 import { TopFunctions } from "./source/syntax-tree.js";
+import { kindOf } from "./steps/known-steps.js";
 import { rowFunctionsOf, type TracedRows, tracedRows } from "./traced-rows.js";
 
 interface MissingField extends Warning {

@@ -1,6 +1,6 @@
 import { joinedEffects } from "./effects/effects.js";
-import { objectReturnedBy } from "./source/function-fields.js";
 import type { Step } from "./pipeline-steps.js";
+import { objectReturnedBy } from "./source/function-fields.js";
 import { kindOf } from "./steps/known-steps.js";
 
 /**

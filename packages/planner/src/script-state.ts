@@ -4,8 +4,9 @@
  *
  * The bundler gives each top-level variable a name that nothing shadows, so a path such as `config.limit` identifies a value.
  */
-import { ownModules } from "./source/bundle-parts.js";
+
 import { changedBy } from "./effects/built-ins.js";
+import { ownModules } from "./source/bundle-parts.js";
 import {
   type AnyNode,
   declarationsOf,

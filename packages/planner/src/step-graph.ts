@@ -1,9 +1,9 @@
 /** The steps that a pipeline's outputs need, and the steps that read each of them. */
 import type { SourceBytes, Stage } from "@fanfold/job";
-import type { BundledFunctions } from "./source/function-fields.js";
 import type { PipelineSteps, Step } from "./pipeline-steps.js";
-import { usedBy } from "./steps/known-steps.js";
+import type { BundledFunctions } from "./source/function-fields.js";
 import { TopFunctions } from "./source/syntax-tree.js";
+import { usedBy } from "./steps/known-steps.js";
 
 /**
  * Information besides the steps that the client gives the planner, so that rules can choose a faster plan.

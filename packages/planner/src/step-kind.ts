@@ -14,9 +14,9 @@ import type {
 } from "@fanfold/job";
 import type { Decisions } from "./decisions.js";
 import type { ColumnTypes, TypeEntries } from "./field-types.js";
-import type { BundledFunctions, Fields } from "./source/function-fields.js";
 import type { Schema } from "./schema.js";
 import type { Size, Sizes } from "./size.js";
+import type { BundledFunctions, Fields } from "./source/function-fields.js";
 import type { UserFunction } from "./user-function.js";
 
 /** Maps the name of each side input to the number of its step. */

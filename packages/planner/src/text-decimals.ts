@@ -11,8 +11,6 @@ import {
   typeOfResult,
 } from "./field-types.js";
 import type { PipelineSteps, Step } from "./pipeline-steps.js";
-import type { FieldUse } from "./step-kind.js";
-import { kindOf } from "./steps/known-steps.js";
 import {
   type AnyNode,
   declarationsOf,
@@ -22,6 +20,8 @@ import {
   nodesOf,
   treeOf,
 } from "./source/syntax-tree.js";
+import type { FieldUse } from "./step-kind.js";
+import { kindOf } from "./steps/known-steps.js";
 import type { UserFunction } from "./user-function.js";
 
 /** The name that stands for a whole row, or for the value of a pair. */

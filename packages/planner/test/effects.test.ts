@@ -160,5 +160,7 @@ it.each([
   ["getOrInsertComputed(id, String)", "unknown"],
   ["get(id)", "cannot"],
 ])("tells whether a map's size may differ between calls if another function calls %s: %s", (call, draws) => {
-  expect(effectsOf("seen.size", `var seen = new Map(); function note(id) { seen.${call}; }`).draws).toBe(draws);
+  expect(effectsOf("seen.size", `var seen = new Map(); function note(id) { seen.${call}; }`).draws).toBe(
+    draws,
+  );
 });

@@ -71,8 +71,8 @@ export {
   valueCode,
 } from "./columns.js";
 export { type Disk, type DiskUse, diskFullError, diskOf, isDiskFull } from "./full-disk.js";
-export { grown } from "./hash/hash-slots.js";
 export { bytesHash } from "./hash/bytes-hash.js";
+export { grown } from "./hash/hash-slots.js";
 export { KeyTable, stagedKeysMax } from "./hash/key-table.js";
 export { entryBytes, type NumericFold, NumericTable, numericFolds } from "./hash/numeric-table.js";
 export type { Partitioner } from "./hash/partitioner.js";

@@ -20,7 +20,7 @@ import {
 import { foldersOf, type JobSpec } from "@fanfold/scheduler";
 import { discardDestination, makeTemporaryFolder, prepareDestination } from "@fanfold/tables";
 import { listJob, openJob, type Publication, publishAll, resolveParams } from "@fanfold/worker";
-import { type JobResult, type SubmitOptions } from "fanfold";
+import type { JobResult, SubmitOptions } from "fanfold";
 import { secretsOf } from "fanfold/internal";
 import { endEarlierAttempts, jobIdOf } from "./driver-attempts.js";
 import type { Engine } from "./engine.js";

@@ -3,7 +3,7 @@
  * workers.
  */
 import { clockSkewText } from "@fanfold/transport";
-import { type ClusterSummary } from "fanfold";
+import type { ClusterSummary } from "fanfold";
 import { CoordinatorClient } from "fanfold/internal";
 import { targetOf } from "../connection/target.js";
 import { columns } from "../display/columns.js";

@@ -16,7 +16,7 @@ import type { JobTable } from "@fanfold/scheduler";
 import { codeOf } from "@fanfold/scheduler";
 import { shellWord } from "@fanfold/stores";
 import { isWildcardUrl, lockFolder } from "@fanfold/transport";
-import { type ClusterSummary } from "fanfold";
+import type { ClusterSummary } from "fanfold";
 import { CoordinatorClient } from "fanfold/internal";
 import { targetOf } from "../connection/target.js";
 import { printJson } from "../display/json-answer.js";

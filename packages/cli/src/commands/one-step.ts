@@ -7,7 +7,7 @@ import { basename } from "node:path";
 import { jsonTextOf } from "@fanfold/formats";
 import { spoolStandardInput } from "@fanfold/stores";
 import { makeTemporaryFolder } from "@fanfold/tables";
-import { type StepOptions } from "fanfold";
+import type { StepOptions } from "fanfold";
 import { runMapStep, runReduceStep } from "fanfold/internal";
 import { LineSink, parsePairLine } from "../display/record-lines.js";
 import { stderrLog } from "../display/stderr-log.js";

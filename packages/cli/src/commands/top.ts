@@ -1,6 +1,6 @@
 /** `fanfold top`: shows the cluster's workers and jobs, live on a terminal, or once. */
 import { bytesText, stepName } from "@fanfold/history";
-import { type ClusterSummary, type JobSummary } from "fanfold";
+import type { ClusterSummary, JobSummary } from "fanfold";
 import { CoordinatorClient, isPassing } from "fanfold/internal";
 import { ask, clusterOf, jobsOf } from "../connection/ask-leader.js";
 import { targetOf } from "../connection/target.js";

@@ -28,8 +28,7 @@ export function digestOf(text: string): Buffer {
 
 /** A digest as a string, and a buffer from the pool, cost a fraction of a digest in its own memory. */
 function digestOfBytes(bytes: Uint8Array): Buffer {
-  const digest =
-    crypto.hash("sha256", bytes, "binary");
+  const digest = crypto.hash("sha256", bytes, "binary");
   const own = Buffer.allocUnsafe(digest.length);
   for (let i = 0; i < digest.length; i++) own[i] = digest.charCodeAt(i);
   return own;

@@ -26,8 +26,8 @@ import type { CallChain } from "../program/program.js";
 import { removeWorkFolder } from "../segment/work-area.js";
 import type { Attempt, Feed } from "../task/attempt.js";
 import type { ReduceAttemptOptions } from "../task/attempt-options.js";
-import { PartitionFeed } from "./partition-feed.js";
 import { skippedRowOf } from "../task/shortened-row.js";
+import { PartitionFeed } from "./partition-feed.js";
 import { StoredResults } from "./stored-results.js";
 
 /** One distinct input row. Equal rows share it, and so share one call. */

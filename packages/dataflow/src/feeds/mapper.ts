@@ -13,11 +13,11 @@ import type { EmitFunction } from "../program/emitter.js";
 import type { ColumnLoop, MapChain } from "../program/program.js";
 import { errorOfDeath, type RowWatch } from "../row-watch.js";
 import type { Collector } from "../shuffle/collector.js";
-import type { UserPlace } from "../user-error.js";
-import { RecordRetries } from "./record-retries.js";
 import type { ReturnedValues } from "../task/returned-values.js";
 import type { SkipPlace, Skips } from "../task/skips.js";
 import { isBadRecord, type Trial } from "../task/trial.js";
+import type { UserPlace } from "../user-error.js";
+import { RecordRetries } from "./record-retries.js";
 
 /** How many records are mapped between two checks of the clock; a power of two. */
 const clockInterval = 64;

@@ -9,8 +9,8 @@ import type { MapChain } from "../program/program.js";
 import type { MapPath } from "../program/task-path.js";
 import type { Attempt, Feed } from "../task/attempt.js";
 import type { MapAttemptOptions, SampleAttemptOptions } from "../task/attempt-options.js";
-import { type BlockMapper, blockMapperOf } from "./block-mapper.js";
 import { emitsFixed } from "../task/map-path.js";
+import { type BlockMapper, blockMapperOf } from "./block-mapper.js";
 import { Mapper } from "./mapper.js";
 import { splitBytes, strideOf } from "./sampled-split.js";
 

@@ -6,10 +6,10 @@ import type { GroupStream } from "../group/group-stream.js";
 import type { Guard } from "../guard.js";
 import type { Pace } from "../pace.js";
 import { errorOfDeath, type RowWatch } from "../row-watch.js";
-import { printKey, printRow } from "../user-error.js";
-import { isTransient } from "./record-retries.js";
 import type { Skips } from "../task/skips.js";
 import { isBadRecord, type Trial } from "../task/trial.js";
+import { printKey, printRow } from "../user-error.js";
+import { isTransient } from "./record-retries.js";
 
 /** A cursor over groups, which advances one key at a time. */
 export type Groups = Pick<GroupStream, "nextGroup" | "keyOfGroup" | "group" | "records">;

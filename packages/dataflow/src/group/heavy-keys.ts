@@ -78,8 +78,8 @@ function heaviest(slice: SegmentSlice, partition: number): HeavyKey | undefined 
 function eachRecord(slice: SegmentSlice, partition: number, take: (record: RecordView) => void): number {
   using reader = new SegmentReader(slice, { partition, windowBytes, keepsFileOpen: true });
   let count = 0;
-    for (; reader.bytesRead < bytesReadMax && reader.next(); count++) take(reader.view);
-    return count;
+  for (; reader.bytesRead < bytesReadMax && reader.next(); count++) take(reader.view);
+  return count;
 }
 
 function keyText(bytes: Buffer): string {

@@ -48,18 +48,14 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
         const value = list === undefined ? row.code : list === "" ? "null" : `[${list}]`;
         const fallback = `${code.bind(emit)}(${own}, ${value});`;
         code.block(`if (${isPresent})`, () => {
-            if (cells === undefined || !(target instanceof RecordBuffer)) code.line(fallback);
-            else
-              EncodingCode.write(
-                code,
-                { target, cells: parts.length + cells.length, fallback },
-                (encoding) => {
-                  encoding.key(parts);
-                  const keyEnd = code.compute(encoding.at);
-                  encoding.values(cells);
-                  code.line(`${code.bind(target)}.commit(${keyEnd}, ${encoding.at});`);
-                },
-              );
+          if (cells === undefined || !(target instanceof RecordBuffer)) code.line(fallback);
+          else
+            EncodingCode.write(code, { target, cells: parts.length + cells.length, fallback }, (encoding) => {
+              encoding.key(parts);
+              const keyEnd = code.compute(encoding.at);
+              encoding.values(cells);
+              code.line(`${code.bind(target)}.commit(${keyEnd}, ${encoding.at});`);
+            });
         });
         if (keepsMissing) code.line(`else ${code.bind(emitUnmatched)}(${value});`);
       },

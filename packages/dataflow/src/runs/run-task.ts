@@ -1,5 +1,12 @@
 /** Runs one attempt of a task, for executors, replays, law checks and the simulation. */
 import { FanfoldError } from "@fanfold/job";
+import { CallFeed } from "../feeds/call-feed.js";
+import { HeldFeed } from "../feeds/held-feed.js";
+import { JoinFeed } from "../feeds/join-feed.js";
+import { MergeFeed } from "../feeds/merge-feed.js";
+import { glimpsesOf } from "../feeds/sampled-split.js";
+import { ShuffleFeed } from "../feeds/shuffle-feed.js";
+import { SplitFeed } from "../feeds/split-feed.js";
 import { slicesOfPiece } from "../shuffle/partition-piece.js";
 import { runAttempt } from "../task/attempt.js";
 import type {
@@ -11,13 +18,6 @@ import type {
   SampleAttemptOptions,
   SampleAttemptResult,
 } from "../task/attempt-options.js";
-import { CallFeed } from "../feeds/call-feed.js";
-import { HeldFeed } from "../feeds/held-feed.js";
-import { JoinFeed } from "../feeds/join-feed.js";
-import { MergeFeed } from "../feeds/merge-feed.js";
-import { glimpsesOf } from "../feeds/sampled-split.js";
-import { ShuffleFeed } from "../feeds/shuffle-feed.js";
-import { SplitFeed } from "../feeds/split-feed.js";
 
 export type TaskOptions = MapAttemptOptions | SampleAttemptOptions | ReduceAttemptOptions;
 

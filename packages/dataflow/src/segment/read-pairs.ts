@@ -36,7 +36,7 @@ export function* recordsIn(slices: readonly SegmentSlice[]): Generator<RecordVie
       windowBytes: 2 * blockBytes,
       keepsFileOpen: true,
     });
-      while (reader.next()) yield reader.view;
+    while (reader.next()) yield reader.view;
   }
 }
 

@@ -202,7 +202,7 @@ function cachedHeaderOf({ start, end, cached }: SegmentSlice): BlockHeader | und
 
 function firstHeaderOf(slice: SegmentSlice, partition: number): BlockHeader {
   using reader = new BlockReader(slice, { partition, windowBytes: blockHeaderBytes, keepsFileOpen: false });
-    return reader.peek();
+  return reader.peek();
 }
 
 function isTiny({ start, end }: SegmentSlice): boolean {

@@ -200,11 +200,11 @@ class SearchedSegment {
     const known = this.slice.outline?.[block]?.firstKey ?? this.#firstKeys.get(block);
     if (known !== undefined) return known;
     using reader = this.read(block);
-      reader.next();
-      const { bytes, keyStart, keyEnd } = reader.view;
-      const key = Buffer.from(bytes.subarray(keyStart, keyEnd));
-      this.#firstKeys.set(block, key);
-      return key;
+    reader.next();
+    const { bytes, keyStart, keyEnd } = reader.view;
+    const key = Buffer.from(bytes.subarray(keyStart, keyEnd));
+    this.#firstKeys.set(block, key);
+    return key;
   }
 
   /** Returns the block at whose start the bound lies, or inside which it may lie. */
@@ -256,11 +256,11 @@ class SearchedSegment {
 export function blocksOf(slice: SegmentSlice, partition: number): readonly PlacedBlock[] {
   using reader = new BlockReader(slice, { partition, windowBytes: blockHeaderBytes, keepsFileOpen: true });
   const blocks: PlacedBlock[] = [];
-    for (let start = slice.start; start < slice.end; start = blocks.at(-1)!.end) {
-      const { records, rawBytes } = reader.skip();
-      blocks.push({ start, end: slice.start + reader.bytesRead, records, rawBytes });
-    }
-    return blocks;
+  for (let start = slice.start; start < slice.end; start = blocks.at(-1)!.end) {
+    const { records, rawBytes } = reader.skip();
+    blocks.push({ start, end: slice.start + reader.bytesRead, records, rawBytes });
+  }
+  return blocks;
 }
 
 /**

@@ -19,7 +19,6 @@ import type { EmitFunction } from "../program/emitter.js";
 import type { MapChain, ReduceChain, RunningTask } from "../program/program.js";
 import { sharedAmong } from "../sharing/shared-rows.js";
 import { wholeRows } from "../steps/sort.js";
-import { obsoleteWriterOf } from "./upgrade-exchanges.js";
 import { watchingGuessedRows } from "./guessed-json.js";
 import { operatorOf } from "./known-operators.js";
 import { watchingLostFields } from "./lost-fields.js";
@@ -29,6 +28,7 @@ import { digesting, storingIfPlain } from "./recomputed-rows.js";
 import { savingRows } from "./saved-rows.js";
 import { selectionOf } from "./selection.js";
 import { StageValues } from "./stage-values.js";
+import { obsoleteWriterOf } from "./upgrade-exchanges.js";
 import { convertingTimes } from "./written-times.js";
 
 /** The results of earlier stages that a task reads whole, by step. */
@@ -221,7 +221,10 @@ export class StageChain {
     if (isStored) return { operator: unkeyedRows(emit, this.#at(of), exchange), mayModify: false };
     if (kindOf(steps[of]!).rows === undefined) return { operator: withoutKey(emit), mayModify: false };
     const step = by === undefined ? undefined : steps[by]!;
-    const operator = obsoleteWriterOf(exchange) ?? (step && operatorOf(step).write?.(step, emit, this.#at(by!), exchange)) ?? ofPairs(emit);
+    const operator =
+      obsoleteWriterOf(exchange) ??
+      (step && operatorOf(step).write?.(step, emit, this.#at(by!), exchange)) ??
+      ofPairs(emit);
     if (step?.type === "merge" && step.phase === "changes")
       return {
         operator: savingRows(convertingTimes(operator, pipeline, step), pipeline, step),

@@ -1,5 +1,5 @@
 /** Creates, lists and changes the schedules of a cluster. */
-import { temporaryFolder } from "../temporary-folder.js";
+
 import { randomUUID } from "node:crypto";
 import { DueTimes, dueTimeParam, paramsOfRun } from "@fanfold/coordinator";
 import { FanfoldError, type OptionNames, shownOption, type Warning, type WarningOptions } from "@fanfold/job";
@@ -16,6 +16,7 @@ import { sealedSecretsOf, type Upload } from "../submission/brought.js";
 import { bundleJob, pathOf } from "../submission/bundle-job.js";
 import { prepareRuns } from "../submission/prepare-runs.js";
 import { type Prepared, type SubmitOptions, submitOptions } from "../submission/submission.js";
+import { temporaryFolder } from "../temporary-folder.js";
 import { type ClientOptions, clientOptions, targetIn } from "./coordinator-client.js";
 import { checkScheduledTables } from "./scheduled-tables.js";
 import { forCluster } from "./unshared-files.js";
@@ -117,61 +118,61 @@ export async function scheduleJob(
   if (timing.after === undefined) warnCaller(skippedPeriods(times, firstMs), options);
   const [target, secrets] = [targetIn(options), sealedSecretsOf(options)];
   using temporary = temporaryFolder("fanfold-submit-");
-const dir = temporary.path;
-    const params = { ...options.params, ...paramsOfRun(times.runOf(firstMs), times) };
-    const own = await prepareRuns(await bundleJob(jobFile, { ...options, params }), options, {
-      dir,
-      firstMs,
-      times,
-    });
-    const { name = own.spec.name } = options;
-    const before = (await listSchedules(target)).find((each) => each.name === name);
-    if (options.name === undefined) checkSameOutput(own, before);
-    await checkScheduledTables(own, options);
-    const brought = await broughtFor(target, own.bundle, options, { dir, isForLater: true });
-    const { bundle, fields } = brought.finish();
-    const prepared = await forCluster(
-      { ...own, bundle, spec: { ...own.spec, ...fields, ...secrets.fields } },
+  const dir = temporary.path;
+  const params = { ...options.params, ...paramsOfRun(times.runOf(firstMs), times) };
+  const own = await prepareRuns(await bundleJob(jobFile, { ...options, params }), options, {
+    dir,
+    firstMs,
+    times,
+  });
+  const { name = own.spec.name } = options;
+  const before = (await listSchedules(target)).find((each) => each.name === name);
+  if (options.name === undefined) checkSameOutput(own, before);
+  await checkScheduledTables(own, options);
+  const brought = await broughtFor(target, own.bundle, options, { dir, isForLater: true });
+  const { bundle, fields } = brought.finish();
+  const prepared = await forCluster(
+    { ...own, bundle, spec: { ...own.spec, ...fields, ...secrets.fields } },
+    options,
+    target,
+  );
+  if (prepared.bundle !== bundle)
+    warnCaller(
+      [
+        {
+          code: "SETUP_PROBLEM",
+          text: "The workers cannot access an input, so it is stored with the schedule. Every run reads it as it is now.",
+        },
+      ],
       options,
-      target,
     );
-    if (prepared.bundle !== bundle)
-      warnCaller(
-        [
-          {
-            code: "SETUP_PROBLEM",
-            text: "The workers cannot access an input, so it is stored with the schedule. Every run reads it as it is now.",
-          },
-        ],
-        options,
-      );
-    const uploads = [...brought.uploads, prepared.bundle, ...secrets.uploads];
-    const schedule = (
-      await ask(target, { type: "setSchedule", name, ...timing, ...policy, spec: prepared.spec }, uploads)
-    )[0]!;
-    const lost = before?.secrets?.filter((each) => !schedule.secrets?.includes(each)) ?? [];
-    if (lost.length > 0)
-      warnCaller(
-        [
-          {
-            code: "SETUP_PROBLEM",
-            text: `The schedule ${name} no longer has ${lost.join(", ")}. To add a secret again: fanfold schedules set ${name} --secret ${lost.join(" --secret ")}`,
-          },
-        ],
-        options,
-      );
-    const reset = [
-      before?.catchUp && !schedule.catchUp && options.catchUp === undefined && "--catch-up",
-      before?.retryForMs && !schedule.retryForMs && "--retry-for",
-      before &&
-        before.timeZone !== "UTC" &&
-        schedule.timeZone === "UTC" &&
-        !schedule.after &&
-        `--time-zone ${before.timeZone}`,
-    ].filter(Boolean);
-    const text = `The schedule ${name} no longer has ${reset.join(", ")}, because a submission replaces all settings.`;
-    if (reset.length > 0) warnCaller([{ code: "SETUP_PROBLEM", text }], options);
-    return schedule;
+  const uploads = [...brought.uploads, prepared.bundle, ...secrets.uploads];
+  const schedule = (
+    await ask(target, { type: "setSchedule", name, ...timing, ...policy, spec: prepared.spec }, uploads)
+  )[0]!;
+  const lost = before?.secrets?.filter((each) => !schedule.secrets?.includes(each)) ?? [];
+  if (lost.length > 0)
+    warnCaller(
+      [
+        {
+          code: "SETUP_PROBLEM",
+          text: `The schedule ${name} no longer has ${lost.join(", ")}. To add a secret again: fanfold schedules set ${name} --secret ${lost.join(" --secret ")}`,
+        },
+      ],
+      options,
+    );
+  const reset = [
+    before?.catchUp && !schedule.catchUp && options.catchUp === undefined && "--catch-up",
+    before?.retryForMs && !schedule.retryForMs && "--retry-for",
+    before &&
+      before.timeZone !== "UTC" &&
+      schedule.timeZone === "UTC" &&
+      !schedule.after &&
+      `--time-zone ${before.timeZone}`,
+  ].filter(Boolean);
+  const text = `The schedule ${name} no longer has ${reset.join(", ")}, because a submission replaces all settings.`;
+  if (reset.length > 0) warnCaller([{ code: "SETUP_PROBLEM", text }], options);
+  return schedule;
 }
 
 /** Gives advice if the times leave out a period among the first runs. */

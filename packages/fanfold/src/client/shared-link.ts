@@ -91,8 +91,9 @@ export class SharedLink {
   /** @throws the same errors as `CoordinatorClient.storeBundle` */
   storeBundle(bundle: Parameters<CoordinatorClient["storeBundle"]>[0]): Promise<void> {
     const { uploads } = this.#connection;
-    const upload =
-      uploads.getOrInsertComputed(bundle.digest, () => this.#client.storeBundle(bundle).finally(() => uploads.delete(bundle.digest)));
+    const upload = uploads.getOrInsertComputed(bundle.digest, () =>
+      this.#client.storeBundle(bundle).finally(() => uploads.delete(bundle.digest)),
+    );
     return this.#retiringIfOutdated(upload);
   }
 

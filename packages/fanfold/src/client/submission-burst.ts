@@ -21,8 +21,9 @@ const building = new Map<string, Promise<Bundle>>();
 export function sharedBundle(file: string, options: BundleOptions & BindingOptions): Promise<Bundle> {
   const jobFile = resolve(file);
   const key = JSON.stringify([jobFile, options.external, options.files]);
-  const bundle =
-    building.getOrInsertComputed(key, () => inTurn(() => bundleCode(jobFile, options)).finally(() => building.delete(key)));
+  const bundle = building.getOrInsertComputed(key, () =>
+    inTurn(() => bundleCode(jobFile, options)).finally(() => building.delete(key)),
+  );
   return bundle.then((code) => inTurn(() => withBoundChains(code, options)));
 }
 

@@ -3,7 +3,6 @@
  * records and the use of the combiner.
  */
 
-import { temporaryFolder } from "../temporary-folder.js";
 import { basename, join } from "node:path";
 import { type AttemptPorts, type Compiled, compile, localAttempts, PlanRun } from "@fanfold/dataflow";
 import {
@@ -18,6 +17,7 @@ import {
 } from "@fanfold/job";
 import { planWarnings } from "@fanfold/planner";
 import type { RecordBatch, RecordSink } from "@fanfold/records";
+import { temporaryFolder } from "../temporary-folder.js";
 import { type Answer, AnswerBuilder } from "./answer.js";
 import type { Arrangement } from "./arrangement.js";
 
@@ -65,8 +65,8 @@ export async function runTasks(
   receiver: Receiver,
 ): Promise<ReadonlyMap<string, number>> {
   using temporary = temporaryFolder("fanfold-laws-");
-const dir = temporary.path;
-    return await new ArrangedRun(input, arrangement, { dir, receiver }).all();
+  const dir = temporary.path;
+  return await new ArrangedRun(input, arrangement, { dir, receiver }).all();
 }
 
 class ArrangedRun {

@@ -1,6 +1,5 @@
 /** The contract that every file format must satisfy, whether built-in or custom. */
 
-import { temporaryFolder } from "../temporary-folder.js";
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
@@ -8,6 +7,7 @@ import { createSinkFactory } from "@fanfold/formats";
 import { loggedReader, type Reader, readerFacts, type Split, type Writer } from "@fanfold/job";
 import { createRecordSource, planSplits } from "@fanfold/tables";
 import { printWarning } from "../process-warnings.js";
+import { temporaryFolder } from "../temporary-folder.js";
 import { broken, type ContractCase, expectEqual } from "./contract.js";
 
 export interface FormatContractOptions<T> {
@@ -46,8 +46,8 @@ export function formatContract<T>(options: FormatContractOptions<T>): readonly C
     name,
     run: async () => {
       using temporary = temporaryFolder("fanfold-format-");
-const folder = temporary.path;
-        await run(new TriedFormat(options, folder));
+      const folder = temporary.path;
+      await run(new TriedFormat(options, folder));
     },
   }));
 }

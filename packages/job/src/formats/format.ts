@@ -213,7 +213,9 @@ export const sourceColumns: unique symbol = Symbol.for("fanfold.columns");
 /** Returns the columns that an input declares, or that were guessed for it. */
 export function declaredColumnsOf(input: InputSpec): readonly ColumnSpec[] {
   if (input.kind === "source")
-    return input.file?.reader.fields ?? Reflect.get(input.read ?? input.messages?.read ?? {}, sourceColumns) ?? [];
+    return (
+      input.file?.reader.fields ?? Reflect.get(input.read ?? input.messages?.read ?? {}, sourceColumns) ?? []
+    );
   return "fields" in input && input.kind !== "splitFields" ? (input.fields ?? []) : [];
 }
 

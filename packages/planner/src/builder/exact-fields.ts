@@ -6,9 +6,9 @@
 
 import { digitsOf, isDecimalType, isExactTime, isExactType, type Warning } from "@fanfold/job";
 import { type Certainty, typesOfAll } from "../column-types.js";
-import { fieldsReturnedBy, mayAddFields } from "../source/function-fields.js";
 import { type LostField, nameOf, type PipelineSteps, type Step, type StepOutput } from "../pipeline-steps.js";
 import { shown } from "../schema.js";
+import { fieldsReturnedBy, mayAddFields } from "../source/function-fields.js";
 import type { FieldMatch, FieldUse, Operands, TypedPlace } from "../step-kind.js";
 import { kindOf } from "../steps/known-steps.js";
 import { decimalsIn, textDecimalsOf } from "../text-decimals.js";

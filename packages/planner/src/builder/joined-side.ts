@@ -3,8 +3,8 @@
  * they are an error.
  */
 import type { OptionNames } from "@fanfold/job";
-import { fieldsWrittenIn } from "../source/function-fields.js";
 import { StepMistake, shown } from "../schema.js";
+import { fieldsWrittenIn } from "../source/function-fields.js";
 import { clashOf, isFilter, type JoinOnStep, keepsUnmatched } from "../steps/join-on.js";
 import { renamedFields } from "../steps/rename.js";
 import type { StepList } from "./step-list.js";

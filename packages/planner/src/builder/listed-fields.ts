@@ -1,7 +1,8 @@
 /** Follows the fields that the object literal of a `map` lists through the later steps. */
-import { fieldsWrittenIn, mayAddFields } from "../source/function-fields.js";
+
 import type { Step } from "../pipeline-steps.js";
 import { schemaOf } from "../schema.js";
+import { fieldsWrittenIn, mayAddFields } from "../source/function-fields.js";
 import type { ListedFields, Sources } from "../step-kind.js";
 import { type KindOfStep, kindOf, shapingFunctionsOf } from "../steps/known-steps.js";
 

@@ -2,8 +2,8 @@
 import { type Aggregator, composed, isComposition, isSwitchedOff } from "@fanfold/job";
 import { cannot } from "../effects/effects.js";
 import type { JobCode } from "../effects/job-code.js";
-import { reachesOutside } from "../source/function-source.js";
 import type { Step } from "../pipeline-steps.js";
+import { reachesOutside } from "../source/function-source.js";
 import type { KindOfStep } from "../steps/known-steps.js";
 import type { UserFunction } from "../user-function.js";
 

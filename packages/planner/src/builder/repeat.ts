@@ -1,6 +1,7 @@
 /** Plans every round of a loop, one after the other. So each round has steps and progress of its own, and nothing is planned at run time. */
-import { hasDefaultAt } from "../source/function-source.js";
+
 import { shown } from "../schema.js";
+import { hasDefaultAt } from "../source/function-source.js";
 import { Planned, PlannedValue } from "./planned.js";
 import { KeyedRows, PlannedRows } from "./planned-rows.js";
 import type { StepList } from "./step-list.js";

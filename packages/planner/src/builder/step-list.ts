@@ -4,9 +4,9 @@ import { FanfoldError, hasLateFields, isSwitchedOff, type Warning, WarningList }
 import { atSite, CallSite } from "../call-site.js";
 import { typesOfAll } from "../column-types.js";
 import { cannot, joinedEffects } from "../effects/effects.js";
-import { mayAddFields } from "../source/function-fields.js";
 import { nameIn, type PipelineSteps, type Step } from "../pipeline-steps.js";
 import { shown } from "../schema.js";
+import { mayAddFields } from "../source/function-fields.js";
 import type { Round } from "../step-kind.js";
 import { siteOfStepIn } from "../step-lines.js";
 import { functionsOf, type KindOfStep, kindOf, shapingFunctionsOf, sidesOf } from "../steps/known-steps.js";

@@ -15,13 +15,13 @@ import {
   warnJob,
 } from "@fanfold/job";
 import { noDecisions } from "../decisions.js";
-import { type Fields, fieldsReturnedBy, unionOf } from "../source/function-fields.js";
 import { nameOf, type PipelineSteps, type Step } from "../pipeline-steps.js";
 import { type LostOrder, lossWithin, type RowOrder, rowOrders } from "../row-order.js";
 import { shown } from "../schema.js";
+import { type Fields, fieldsReturnedBy, unionOf } from "../source/function-fields.js";
+import { TopFunctions } from "../source/syntax-tree.js";
 import { fieldsOfCondition, isFilter } from "../steps/join-on.js";
 import { kindOf, sidesOf } from "../steps/known-steps.js";
-import { TopFunctions } from "../source/syntax-tree.js";
 import { tracedRows } from "../traced-rows.js";
 
 type AnyAggregator = Aggregator<unknown, unknown>;

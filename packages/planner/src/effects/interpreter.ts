@@ -253,7 +253,8 @@ export class Interpreter {
   }
 
   #maker({ start, end }: AnyNode, { made, isLoaded }: Frame): Call["make"] {
-    return (kind: Kind) => made.getOrInsertComputed(`${start} ${end} ${kind}`, () => new Thing(kind, isLoaded));
+    return (kind: Kind) =>
+      made.getOrInsertComputed(`${start} ${end} ${kind}`, () => new Thing(kind, isLoaded));
   }
 
   /** Evaluates a key, and returns its name; `undefined` if it is computed, or may be an index. */
@@ -433,7 +434,12 @@ export class Interpreter {
       if (running?.isLoaded === heap.isLoading) return this.#enter(running, [thing], call, false);
       const [place, before] = [call.make("function"), running];
       running = frames.getOrInsertComputed(place, () => ({
-f: node as FunctionNode, outer, isLoaded: heap.isLoading, cells: new Map(), made: new Map() }));
+        f: node as FunctionNode,
+        outer,
+        isLoaded: heap.isLoading,
+        cells: new Map(),
+        made: new Map(),
+      }));
       const result = this.#enter(running, [thing], call, true);
       running = before;
       return result;

@@ -48,7 +48,8 @@ export class JobCode {
       const { scopes, nodes } = this.#placesOf(tree, f);
       // Functions with the same text may have different outer variables.
       const [own, node] = nodes.length === 1 ? [scopes, nodes[0]!] : [new Scopes(tree), tree];
-      return new Interpreter(own, "all").usesOf(node, isCondition); });
+      return new Interpreter(own, "all").usesOf(node, isCondition);
+    });
   }
 
   #answer(question: Question, f: UserFunction, plain: PlainArguments): Effects {

@@ -1,5 +1,12 @@
 /** Resolves the names in some source to their variables, and finds where each variable gets its values. */
-import { type AnyNode, assignedBy, calledName, forEachChild, leavesOf, nameOf } from "../source/syntax-tree.js";
+import {
+  type AnyNode,
+  assignedBy,
+  calledName,
+  forEachChild,
+  leavesOf,
+  nameOf,
+} from "../source/syntax-tree.js";
 import { changedBy } from "./built-ins.js";
 
 export interface Variable {
@@ -141,7 +148,7 @@ export class Scopes {
     for (const leaf of leavesOf(pattern)) {
       const name = nameOf(leaf, false)!;
       const fresh: Variable = { name, owner, definitions: [], sources: [], isChanged: false };
-variables.getOrInsert(name, fresh).definitions.push(definition);
+      variables.getOrInsert(name, fresh).definitions.push(definition);
     }
   }
 }

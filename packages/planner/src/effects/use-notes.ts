@@ -215,8 +215,8 @@ export class UseNotes {
 
   #tagIn(tags: Map<string, Thing>, name: string): Thing {
     const tag = tags.getOrInsertComputed(name, () => new Thing("part"));
-this.#fieldsOf.set(tag, name);
-return tag;
+    this.#fieldsOf.set(tag, name);
+    return tag;
   }
 
   isLiteral(thing: Thing): boolean {

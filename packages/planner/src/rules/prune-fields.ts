@@ -1,11 +1,11 @@
 import type { FieldPath } from "@fanfold/job";
 import { readerFacts } from "@fanfold/job";
 import type { Decisions, JoinFields } from "../decisions.js";
-import { type Fields, fieldsMadeBy, fieldsReadBy, unionOf } from "../source/function-fields.js";
-import { outermost, withFields } from "../source/function-paths.js";
 import type { Step } from "../pipeline-steps.js";
 import { isInInputOrder, shufflesRows } from "../row-order.js";
 import { type Schema, schemaOf } from "../schema.js";
+import { type Fields, fieldsMadeBy, fieldsReadBy, unionOf } from "../source/function-fields.js";
+import { outermost, withFields } from "../source/function-paths.js";
 import type { StepGraph } from "../step-graph.js";
 import { clashOf, fieldsOfCondition, isFilter, type JoinOnStep } from "../steps/join-on.js";
 import { kindOf, shapingFunctionsOf } from "../steps/known-steps.js";

@@ -1,7 +1,7 @@
 import { type ColumnSpec, type FieldCondition, type InputSpec, isSwitchedOff } from "@fanfold/job";
 import { noDecisions } from "../decisions.js";
-import { conditionsOf } from "../source/filter-conditions.js";
 import type { PipelineSteps } from "../pipeline-steps.js";
+import { conditionsOf } from "../source/filter-conditions.js";
 import { resolved } from "../source/plan-constants.js";
 import { type PlanHints, StepGraph } from "../step-graph.js";
 import type { Rule } from "./rule.js";

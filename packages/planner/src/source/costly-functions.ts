@@ -1,6 +1,6 @@
+import type { UserFunction } from "../user-function.js";
 import { hasSimpleSource } from "./simple-source.js";
 import { type AnyNode, nodesOf, perFunction } from "./syntax-tree.js";
-import type { UserFunction } from "../user-function.js";
 
 const hasLoop: (f: UserFunction) => boolean = perFunction((tree) =>
   nodesOf(tree as AnyNode).some(({ type }) => /^(For|While|DoWhile)/.test(type)),

@@ -1,7 +1,7 @@
 /** Recognizes a `map` function that does nothing but emit fields of its record, so that a kernel can do the same on the input's bytes. */
 import { type FieldName, isSwitchedOff, type MapperSpec } from "@fanfold/job";
-import { type AnyNode, type FunctionNode, perFunction } from "./syntax-tree.js";
 import type { UserFunction } from "../user-function.js";
+import { type AnyNode, type FunctionNode, perFunction } from "./syntax-tree.js";
 
 /**
  * Returns the built-in mapper that is equivalent to `map`, if there is one. The whole body must be one call

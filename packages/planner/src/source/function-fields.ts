@@ -3,6 +3,7 @@
  * tree does not prove the answer, the result is `undefined` and the function gets whole rows.
  */
 import { type Aggregator, isSwitchedOff, partsWithin } from "@fanfold/job";
+import type { UserFunction } from "../user-function.js";
 import {
   type AnyNode,
   assignedBy,
@@ -14,7 +15,6 @@ import {
   perFunction,
   sourceOf,
 } from "./syntax-tree.js";
-import type { UserFunction } from "../user-function.js";
 
 /** Names of fields; `undefined` stands for the whole row. */
 export type Fields = ReadonlySet<string> | undefined;

@@ -4,9 +4,9 @@
  * other way is needed whole.
  */
 import { type Aggregator, type FieldPath, partsWithin } from "@fanfold/job";
+import type { UserFunction } from "../user-function.js";
 import { type BundledFunctions, type Fields, fieldsOfAggregators, fieldsReadBy } from "./function-fields.js";
 import { type AnyNode, type FunctionNode, forEachChild, isReadAt, nameOf, treeOf } from "./syntax-tree.js";
-import type { UserFunction } from "../user-function.js";
 
 /** The most variables and helper functions through which a value is followed. It also ends recursion. */
 const stepsMax = 6;

@@ -1,7 +1,7 @@
 /** Simple questions about the text of a function. `effects/` answers what it does when it runs. */
 
-import { type AnyNode, calledName, declarationsOf, nodesOf, perFunction, treeOf } from "./syntax-tree.js";
 import type { UserFunction } from "../user-function.js";
+import { type AnyNode, calledName, declarationsOf, nodesOf, perFunction, treeOf } from "./syntax-tree.js";
 
 /** Whether a function may use the parameter at index `from`, or any later one. */
 export function usesParameter(f: UserFunction, from: number): boolean {

@@ -5,9 +5,10 @@
  */
 
 import { isDateObject } from "@fanfold/job";
+import type { PipelineSteps } from "../pipeline-steps.js";
+import type { UserFunction } from "../user-function.js";
 import { computed, dateOf, isScalar, resultOfGlobal, resultOfMethod } from "./constant-calls.js";
 import type { BundledFunctions } from "./function-fields.js";
-import type { PipelineSteps } from "../pipeline-steps.js";
 import {
   type AnyNode,
   calledName,
@@ -18,7 +19,6 @@ import {
   nodesOf,
   treeOf,
 } from "./syntax-tree.js";
-import type { UserFunction } from "../user-function.js";
 
 /** Returns the constant value of an expression; `undefined` if it is not known. */
 export type Evaluate = (node: AnyNode) => unknown;

@@ -2,8 +2,17 @@
  * A date or a nested field that a function reads keeps its planned type only if the function's source is *simple*. These
  * lists decide the bytes of outputs, so they stay as released, however much the analysis of effects can prove.
  */
-import { type AnyNode, assignedBy, calledName, declarationsOf, disposes, nodesOf, perFunction } from "./syntax-tree.js";
+
 import type { UserFunction } from "../user-function.js";
+import {
+  type AnyNode,
+  assignedBy,
+  calledName,
+  declarationsOf,
+  disposes,
+  nodesOf,
+  perFunction,
+} from "./syntax-tree.js";
 
 const otherSyntax =
   /^(Await|Class|Debugger|Function|Import|Labeled|Meta|Tagged|This|Throw|Try|ArrowFunction)/;

@@ -1,7 +1,7 @@
 /** Reads the source of users' functions. */
 import { type AnyNode, type Function as FunctionNode, parse, parseExpressionAt } from "acorn";
-import { bundleParts } from "./bundle-parts.js";
 import type { UserFunction } from "../user-function.js";
+import { bundleParts } from "./bundle-parts.js";
 
 export type { AnyNode, FunctionNode };
 
@@ -19,7 +19,7 @@ export function perFunction<T>(compute: (tree: FunctionNode | undefined) => T): 
     const text = Function.prototype.toString.call(f);
     if (trees.size >= textsMax) trees.clear();
     const tree = trees.getOrInsertComputed(text, parsed);
-return tree === undefined ? compute(undefined) : results.getOrInsertComputed(tree, compute);
+    return tree === undefined ? compute(undefined) : results.getOrInsertComputed(tree, compute);
   };
 }
 

@@ -7,10 +7,10 @@
  * has a *level*, and reads only from stages with lower levels.
  */
 
-import { mayBeCostly } from "../source/costly-functions.js";
 import type { Decisions } from "../decisions.js";
 import { type Effects, joinedEffects } from "../effects/effects.js";
 import type { Step } from "../pipeline-steps.js";
+import { mayBeCostly } from "../source/costly-functions.js";
 import type { StepGraph } from "../step-graph.js";
 import type { Needs, Wanted } from "../step-kind.js";
 import { endsLoop, functionsOf, kindOf, needsOf, sidesOf } from "../steps/known-steps.js";
@@ -241,10 +241,7 @@ export class Layout {
       const needs = this.needs[id]!;
       if (needs.type === "computed") continue;
       const sides = needs.type === "shuffle" && !absorbed.has(id) ? needs.sides.flat() : [];
-      const values = [
-        ...this.valuesOf([id], seen),
-        ...(endsLoop(steps[id]!) ? [id] : []),
-      ];
+      const values = [...this.valuesOf([id], seen), ...(endsLoop(steps[id]!) ? [id] : [])];
       const stored = this.#decided.stored.has(id) ? [storeOf(id)] : [];
       for (const each of [...sides, ...values.flatMap((value) => this.placesOfValue(value)), ...stored])
         wanted.set(this.nameOf(each), each);

@@ -226,12 +226,10 @@ class StageList {
       ...(!isStored && early.has(head) ? { early: early.get(head)! } : {}),
       ...(!isStored && where.has(head) ? { where: where.get(head)! } : {}),
       ...(this.#layout.keepsRows(draft) && { keepsRows: true }),
-      exchanges: exchanges.map(
-        ({ partitions: _all, spread: _spread, unless: _unless, ...exchange }) => ({
-          ...exchange,
-          ...this.#taskLimitOf(exchange.by),
-        }),
-      ),
+      exchanges: exchanges.map(({ partitions: _all, spread: _spread, unless: _unless, ...exchange }) => ({
+        ...exchange,
+        ...this.#taskLimitOf(exchange.by),
+      })),
       outputs,
       values: this.#layout.valuesOf(within).toSorted((a, b) => a - b),
       ...Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0)),

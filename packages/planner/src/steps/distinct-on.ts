@@ -1,7 +1,7 @@
 import type { Warning } from "@fanfold/job";
 import { sameTypes } from "../field-types.js";
-import { type Fields, unionOf } from "../source/function-fields.js";
 import { sameSize } from "../size.js";
+import { type Fields, unionOf } from "../source/function-fields.js";
 import { byKey, inOneTask, type StepKind } from "../step-kind.js";
 import type { SortedGroups } from "./sorted-groups.js";
 

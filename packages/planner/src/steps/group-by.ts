@@ -1,9 +1,9 @@
 import { type Aggregator, aggregatorSignature } from "@fanfold/job";
 import { type TypeEntry, typeOfResult } from "../field-types.js";
-import { fieldsOfAggregators, unionOf } from "../source/function-fields.js";
-import { pathsOfAggregators } from "../source/function-paths.js";
 import { schemaOf } from "../schema.js";
 import { groupedSize } from "../size.js";
+import { fieldsOfAggregators, unionOf } from "../source/function-fields.js";
+import { pathsOfAggregators } from "../source/function-paths.js";
 import { byKey, inOneTask, type StepKind } from "../step-kind.js";
 import { functionsOfAggregator } from "../user-function.js";
 import { orderedBy } from "./reduce.js";

@@ -1,7 +1,7 @@
 import { type Aggregator, aggregatorSignature } from "@fanfold/job";
+import { sameSize } from "../size.js";
 import { fieldsOfAggregators } from "../source/function-fields.js";
 import { pathsOfAggregators } from "../source/function-paths.js";
-import { sameSize } from "../size.js";
 import type { StepKind } from "../step-kind.js";
 import { functionsOfAggregator } from "../user-function.js";
 

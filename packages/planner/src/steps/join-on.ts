@@ -1,9 +1,9 @@
 import type { JoinOnKind } from "@fanfold/job";
 import type { JoinFields } from "../decisions.js";
 import { commonTypes, joinedTypes } from "../field-types.js";
-import { type BundledFunctions, fieldsReadBy } from "../source/function-fields.js";
 import { checkFields, fieldList, type Schema, StepMistake, schemaOf, shown } from "../schema.js";
 import type { Size, Sizes } from "../size.js";
+import { type BundledFunctions, fieldsReadBy } from "../source/function-fields.js";
 import type { FieldMatch, StepKind } from "../step-kind.js";
 
 export type Condition = (left: unknown, right: unknown) => unknown;
@@ -114,7 +114,9 @@ export const joinOn: StepKind<JoinOnStep> = {
       return { type: "sameTask", of: inputs[1 - side]!, table };
     }
     const cut = keepsUnmatched(kind, 1) ? "keys" : "rows";
-    const sides = inputs.map((input, n) => [{ of: input, by: place.id, side: n, partitions: "all" } as const]);
+    const sides = inputs.map((input, n) => [
+      { of: input, by: place.id, side: n, partitions: "all" } as const,
+    ]);
     return { type: "shuffle", sides, tasks: "partitions", cut };
   },
   args: ({ left, right, kind, where }) => [left, right, kind, ...(where ? ["where"] : [])],

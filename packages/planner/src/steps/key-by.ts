@@ -1,7 +1,7 @@
 import type { FieldPath, Key } from "@fanfold/job";
+import { sameSize } from "../size.js";
 import { type Fields, fieldsReadBy, unionOf } from "../source/function-fields.js";
 import { pathsReadBy } from "../source/function-paths.js";
-import { sameSize } from "../size.js";
 import type { StepKind } from "../step-kind.js";
 
 /**

@@ -1,7 +1,7 @@
 import { sameTypes } from "../field-types.js";
+import { keptShare, sameSize } from "../size.js";
 import { copiesIn, fieldsReadBy, unionOf } from "../source/function-fields.js";
 import { pathsReadBy } from "../source/function-paths.js";
-import { keptShare, sameSize } from "../size.js";
 import type { RowFunction, SideSteps, StepKind } from "../step-kind.js";
 
 /** Calls a function with each row, or with the value of each pair. */

@@ -1,7 +1,7 @@
 import { sameTypes } from "../field-types.js";
-import { unionOf } from "../source/function-fields.js";
 import { checkFields, fieldList, type Schema } from "../schema.js";
 import { sameSize } from "../size.js";
+import { unionOf } from "../source/function-fields.js";
 import type { StepKind } from "../step-kind.js";
 import { inOrder } from "./sort-by.js";
 

@@ -7,8 +7,8 @@ import {
   mergesStates,
   partsWithin,
 } from "@fanfold/job";
-import { fieldsOfAggregators } from "../source/function-fields.js";
 import { groupedSize } from "../size.js";
+import { fieldsOfAggregators } from "../source/function-fields.js";
 import {
   byKey,
   type FieldUse,

@@ -1,8 +1,8 @@
 /** `split` chooses a branch for each row, and each `branch` step passes on the rows of one branch. */
 import { sameTypes } from "../field-types.js";
+import { sameSize } from "../size.js";
 import { fieldsReadBy, unionOf } from "../source/function-fields.js";
 import { pathsReadBy } from "../source/function-paths.js";
-import { sameSize } from "../size.js";
 import type { RowFunction, SideSteps, StepKind } from "../step-kind.js";
 
 /** Only `branch` steps read its rows, and always in the same task, because the choice is not part of a row. */

@@ -6,9 +6,9 @@ import {
   type WindowCall,
 } from "@fanfold/job";
 import { type ColumnTypes, counted, type FieldType, type TypeEntry, typeOfResult } from "../field-types.js";
-import { fieldsOfAggregators, unionOf } from "../source/function-fields.js";
 import { fieldList, StepMistake, schemaOf, shown } from "../schema.js";
 import { sameSize } from "../size.js";
+import { fieldsOfAggregators, unionOf } from "../source/function-fields.js";
 import type { FieldUse, StepKind } from "../step-kind.js";
 import { type Distance, distanceOf, fieldsOf, inUnitOf, whole } from "../step-options.js";
 import { functionsOfAggregator } from "../user-function.js";

@@ -1,8 +1,8 @@
 import type { TypeEntry } from "../field-types.js";
-import { fieldsReadBy, unionOf } from "../source/function-fields.js";
-import { pathsReadBy } from "../source/function-paths.js";
 import { schemaOf } from "../schema.js";
 import { sameSize } from "../size.js";
+import { fieldsReadBy, unionOf } from "../source/function-fields.js";
+import { pathsReadBy } from "../source/function-paths.js";
 import type { RowFunction, SideSteps, StepKind } from "../step-kind.js";
 
 /** Adds or replaces fields of each row. */

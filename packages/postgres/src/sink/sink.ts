@@ -56,11 +56,7 @@ import { descriptionOf, rowCheckOf } from "./row-check.js";
 import { rowStream } from "./row-stream.js";
 import { checkRun, withPartition } from "./run-options.js";
 import { warningsOf } from "./safeguards.js";
-import {
-  checkOptions,
-  optionNames,
-  type PostgresSinkOptions,
-} from "./sink-options.js";
+import { checkOptions, optionNames, type PostgresSinkOptions } from "./sink-options.js";
 import { type SinkSession, StagingTables } from "./staging-tables.js";
 import { TableTurn } from "./table-turn.js";
 import { checkTarget, usesStaging } from "./target-checks.js";

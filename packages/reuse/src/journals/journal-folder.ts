@@ -60,8 +60,7 @@ async function piecesIn(files: Files): Promise<ReadonlyMap<string, Piece[]>> {
     const [, name, offset = 0] = /^([^/]+)(?:\/(\d+))?$/.exec(file.name) ?? [];
     if (name === undefined) continue;
     const state = await file.stat().catch(unlessGone);
-    if (state !== undefined)
-      found.getOrInsert(name, []).push({ ...state, offset: Number(offset) });
+    if (state !== undefined) found.getOrInsert(name, []).push({ ...state, offset: Number(offset) });
   }
   return found;
 }

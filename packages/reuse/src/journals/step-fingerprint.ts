@@ -124,7 +124,8 @@ class Walk {
     return this.#inspected.getOrInsertComputed(f, () => {
       const text = Function.prototype.toString.call(f);
       const scopes = scopesIn(this.#hidden.of(f)).filter(({ description }) => description !== "Global");
-      return { text, uses: outerUsesOf(text), scopes }; });
+      return { text, uses: outerUsesOf(text), scopes };
+    });
   }
 
   #noteChange([name, ...members]: OuterPath, scope: Scope["object"] | undefined): void {

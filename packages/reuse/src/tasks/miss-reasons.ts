@@ -101,7 +101,7 @@ export class EarlierRuns {
       for (const { key, note } of run.tasks) {
         const [stage = "", slot, pieces, parts = "", whyUncached = "", origin = ""] = note.split(".");
         const known = this.#tasks.getOrInsert(`${stage}.${slot}`, []);
-this.#stages.add(stage);
+        this.#stages.add(stage);
         const oldest = known.at(-1)?.run ?? run;
         if (oldest === run || !oldest.hasSucceeded)
           known.push({ run, key, pieces: Number(pieces), parts: parts.split("-"), whyUncached, origin });

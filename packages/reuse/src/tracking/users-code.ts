@@ -17,7 +17,8 @@ export class UsersCode {
   has(f: object): boolean {
     return this.#known.getOrInsertComputed(f, () => {
       const own = this.#ownPartOf(this.#hidden.scriptOf(f));
-      return typeof own === "string" ? own.includes(Function.prototype.toString.call(f)) : own; });
+      return typeof own === "string" ? own.includes(Function.prototype.toString.call(f)) : own;
+    });
   }
 
   #ownPartOf(scriptId: string | undefined): boolean | string {
@@ -27,6 +28,7 @@ export class UsersCode {
       const path = url.startsWith("file:") ? fileURLToPath(url) : url;
       const isEngine = path.includes(engineRoot) && path.includes("/dist/");
       const isOwn = !isEngine && !/^node:|[/\\]node_modules[/\\]/.test(path);
-      return bundleParts(source).engine === "" ? isOwn : ownModules(source).own; });
+      return bundleParts(source).engine === "" ? isOwn : ownModules(source).own;
+    });
   }
 }

@@ -98,9 +98,7 @@ export class ValueGraph {
         if (node === undefined || captured.clashWith(node)) return undefined;
         if (node.shared !== undefined) functions.push(node.shared);
         if (node.isSlice) hasSlices = true;
-        const children = node[which].map(
-          (child) => numbers.getOrInsert(child, numbers.size),
-        );
+        const children = node[which].map((child) => numbers.getOrInsert(child, numbers.size));
         hash.update(`${node.label.length} ${node.label} ${children.join()}\n`);
       }
       if (hasSlices && functions.some(({ text }) => /\bbuffer\b/.test(text))) return undefined;

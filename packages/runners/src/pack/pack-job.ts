@@ -16,7 +16,7 @@ import { FanfoldError } from "@fanfold/job";
 import { builtInSchemes, outputError } from "@fanfold/stores";
 import { makeTemporaryFolder } from "@fanfold/tables";
 import { abiMark, unpackArchive } from "@fanfold/worker";
-import { type BundleOptions } from "fanfold";
+import type { BundleOptions } from "fanfold";
 import { broughtToPack } from "fanfold/internal";
 import { bundleNameOf, packedName } from "../engine-code.js";
 import { JobFolder } from "../job-folder.js";
