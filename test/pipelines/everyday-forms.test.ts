@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, expectTypeOf, it } from "vitest";
 import * as fanfold from "../../packages/fanfold/dist/index.js";
+import { memoryBytesMin } from "../../packages/fanfold/dist/internal.js";
 import { temporaryFolder } from "../../packages/formats/test/files.js";
 import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { fanfold as command, outputLines } from "../harness/fanfold-process.js";
@@ -126,7 +127,7 @@ describe.skipIf(!hasDuckDb).each(questions.map((each, n) => [n, ...each] as cons
       const rows = new Function(...names, `return ${chain}`)(
         ...names.map((name) => Reflect.get(fanfold, name)),
       );
-      const options = { memoryBytes: fanfold.memoryBytesMin, failOnWarnings: true };
+      const options = { memoryBytes: memoryBytesMin, failOnWarnings: true };
       expect(comparable(await rows.toArray(options))).toEqual(await expected());
     });
 
@@ -165,7 +166,7 @@ it("finds the mode of more distinct values than fit in memory, also while it run
     n,
     text: `value ${n === 299_990 || n === 9 ? 77 : n % 299_000}`,
   }));
-  const options = { memoryBytes: fanfold.memoryBytesMin };
+  const options = { memoryBytes: memoryBytesMin };
   expect(await rows.groupBy([], { most: mode("text") }).toArray(options)).toEqual([{ most: "value 77" }]);
   // Without an engine, there is no storage that spills.
   const alone = mode<number>();

@@ -1,8 +1,9 @@
 /**
- * Pipelines written for 0f7a39b have the same digest and publish the same bytes, both by today's plan and by the plan that the release
+ * Pipelines written for 0f7a39b have the same digest and publish the same rows in the same order, both by today's plan and by the plan that the release
  * stored in its log. See `README.md` beside this file.
  */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -15,7 +16,6 @@ import { type Digests, digestsOf } from "./outputs/digests.js";
 import { writePipelineInputs } from "./outputs/inputs.js";
 
 const source = process.env["FANFOLD_RELEASED"];
-const checkout: string = source ?? fileURLToPath(new URL("../../", import.meta.url));
 const recordsFile: string = fileURLToPath(new URL("0f7a39b/pipelines.json.gz", import.meta.url));
 const dir: string = mkdtempSync(join(tmpdir(), "fanfold-pipelines-"));
 
@@ -45,7 +45,7 @@ interface Published {
   readonly files: Digests;
 }
 
-let api: typeof import("fanfold");
+let api: typeof import("fanfold") & typeof import("fanfold/internal");
 let cluster: LocalCluster;
 let submitted = 0;
 
@@ -54,7 +54,10 @@ beforeAll(async () => {
     recursive: true,
   });
   writePipelineInputs(join(dir, "in"));
-  api = (await import(pathToFileURL(join(checkout, "dist/index.js")).href)) as typeof api;
+  api =
+    source === undefined
+      ? { ...(await import("fanfold")), ...(await import("fanfold/internal")) }
+      : await import(pathToFileURL(join(source, "dist/index.js")).href);
   cluster = await api.LocalCluster.start({ workers: 2, reuseProcesses: true, tempDir: dir });
 });
 
@@ -63,7 +66,22 @@ afterAll(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-async function publish(name: string, stored?: Plan): Promise<Published> {
+/** Where a part file ends is not promised. This moves the border between the two of an output to the recorded one, if any line is that. */
+function cutAsRecorded(out: string, recorded: Digests): void {
+  for (const [name, digest] of Object.entries(recorded)) {
+    if (!/part-00000\.(?:tsv|jsonl)$/.test(name)) continue;
+    const [first, second] = [join(out, name), join(out, name.replace("part-00000", "part-00001"))];
+    if (!existsSync(second)) continue;
+    const lines = (readFileSync(first, "utf8") + readFileSync(second, "utf8")).split(/(?<=\n)/);
+    const hash = createHash("sha256");
+    let count = 0;
+    while (count < lines.length && hash.copy().digest("hex") !== digest) hash.update(lines[count++]!);
+    writeFileSync(first, lines.slice(0, count).join(""));
+    writeFileSync(second, lines.slice(count).join(""));
+  }
+}
+
+async function publish(name: string, recorded: Digests = {}, stored?: Plan): Promise<Published> {
   const [file, seed = "0"] = name.split(" ");
   submitted += 1;
   const out = join(dir, `out-${submitted}`);
@@ -83,6 +101,7 @@ async function publish(name: string, stored?: Plan): Promise<Published> {
   const run = new api.JobRun({ ...target, jobId: answer.jobId });
   await run.follow();
   await run.result();
+  cutAsRecorded(out, recorded);
   return { plan, files: digestsOf(out, dir) };
 }
 
@@ -90,10 +109,10 @@ if (source === undefined) {
   const released = JSON.parse(gunzipSync(readFileSync(recordsFile)).toString()) as Record<string, Published>;
   it.each(Object.keys(runs))("%s publishes what it did", async (name) => {
     const { plan, files } = released[name]!;
-    const today = await publish(name);
+    const today = await publish(name, files);
     expect(today.plan.digest).toBe(plan.digest);
     expect(today.files).toEqual(files);
-    if (!isDeepStrictEqual(today.plan, plan)) expect((await publish(name, plan)).files).toEqual(files);
+    if (!isDeepStrictEqual(today.plan, plan)) expect((await publish(name, files, plan)).files).toEqual(files);
   });
 } else {
   it("records the plans and what they publish", async () => {

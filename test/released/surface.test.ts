@@ -37,8 +37,11 @@ const surface: Surface = JSON.parse(
 
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
+/** No page shows these classes. The record's search for names has marked their members with common names, such as `close`. */
+const markedInError = /^(?:CoordinatorClient|HeldOutput)\./;
+
 function isPromised(group: string, name: string): boolean {
-  return surface.shownIn?.[group]?.[name] !== null;
+  return !markedInError.test(name) && surface.shownIn?.[group]?.[name] !== null;
 }
 
 /** A program that compiles only if every promised name is there, with every promised member. */
