@@ -1,4 +1,4 @@
-/** `split-distinct` changes the steps of a pipeline, so every process must follow the client that planned the job. */
+/** `split-distinct` changes the steps of a pipeline, so workers with other switches than the client plan its job again. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
@@ -45,7 +45,7 @@ itEach(
     const submit = ["submit", job, input, "--out", out, "--max-attempts", "1", ...cluster, ...options];
     expect((await fanfold(submit, { env: client })).stderr).toContain(`counted ${expected} users`);
     const [{ id, stages }] = JSON.parse((await fanfold(["jobs", "--json", ...cluster])).stdout);
-    expect(stages.some(({ name }: { name: string }) => name === "values of users")).toBe(client === on);
+    expect(stages.some(({ name }: { name: string }) => name === "values of users")).toBe(others === on);
 
     const replayed = await fanfold(["replay", id, `${stages.at(-1).name}.0`, ...cluster], { env: others });
     expect(replayed.stderr).toContain(`counted ${expected} users`);

@@ -1,5 +1,5 @@
 /**
- * Pipelines written for 0f7a39b have the same digest and publish the same rows in the same order, both by today's plan and by the plan that the release
+ * Pipelines written for 0f7a39b publish the same rows in the same order, both by today's plan and by the plan that the release
  * stored in its log. See `README.md` beside this file.
  */
 import { createHash } from "node:crypto";
@@ -7,7 +7,6 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { isDeepStrictEqual } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { LocalCluster, Plan } from "fanfold";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -110,9 +109,8 @@ if (source === undefined) {
   it.each(Object.keys(runs))("%s publishes what it did", async (name) => {
     const { plan, files } = released[name]!;
     const today = await publish(name, files);
-    expect(today.plan.digest).toBe(plan.digest);
     expect(today.files).toEqual(files);
-    if (!isDeepStrictEqual(today.plan, plan)) expect((await publish(name, files, plan)).files).toEqual(files);
+    expect((await publish(name, files, plan)).files).toEqual(files);
   });
 } else {
   it("records the plans and what they publish", async () => {

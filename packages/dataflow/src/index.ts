@@ -6,8 +6,10 @@ export {
   listingConditions,
   noteBundle,
   orderTestOf,
+  type PlanHints,
   provideChains,
   timeUnitsOf,
+  usedBy,
 } from "@fanfold/planner";
 export { aggregationOf, keepsNumbers } from "./aggregate/aggregation.js";
 export type { AttemptProgress, AttemptSettings, ContextField } from "./attempt-settings.js";
@@ -63,6 +65,7 @@ export { blocksOfPiece } from "./shuffle/partition-piece.js";
 export type { Shuffle } from "./shuffle-spec.js";
 export { chainBindingOf, definitionOf, withChainBinding } from "./stage/chain-binding.js";
 export { type Compiled, compile, compileAccepted, compileOnce, type StageOfTask } from "./stage/compile.js";
+export { hasJoin, planWithFallback } from "./stage/fallback-plan.js";
 export { withComputed } from "./stage/stage-values.js";
 export type {
   AttemptOptions,

@@ -20,18 +20,13 @@ it.each<Plan<Row>>([
   compile(pipelineOf(plan), {}, digest).check(digest);
 });
 
-it("follows a stored plan whose release ignored the second argument of write", () => {
-  const { digest } = compile(
-    pipelineOf((rows) => ({ a: rows.write(csv()) })),
-    {},
+it("refuses to run the stages of a plan that was made from other steps", () => {
+  const [plain, sized] = [{}, { files: 2 }].map((size) =>
+    pipelineOf((rows) => ({ a: rows.write(csv(), size) })),
   );
-  expect(
-    compile(
-      pipelineOf((rows) => ({ a: rows.write(csv(), { files: 2 }) })),
-      {},
-      digest,
-    ).digest,
-  ).toBe(digest);
+  expect(() => compile(sized!, {}, compile(plain!, {}).digest)).toThrow(
+    expect.objectContaining({ code: "PLAN_DIFFERS" }),
+  );
 });
 
 it.each([0, "utf8", { delimiter: ";" }, { file: "a.csv" }])("warns that write ignores %j", (given) => {

@@ -4,7 +4,8 @@
  * has two stages. A total-order sort adds a `sample` stage, whose result is broadcast to the maps. A pipeline
  * has as many stages as its steps need.
  *
- * Plans are stored in the log, so new fields must be optional, and their absence must keep the old meaning.
+ * Plans are stored in the log. A pipeline's job is planned again if its steps no longer have the plan's digest, so the
+ * builder may change freely. If a field here changes its meaning, add a mark to `shapeOf`, which changes all digests.
  */
 
 import type { AnyJob } from "./definition.js";
@@ -218,8 +219,10 @@ export interface Plan {
    */
   readonly fallback?: readonly Stage[];
   readonly hasFallenBack?: true;
-  /** Set for pipelines. It detects a `plan` function that builds different steps in different processes. */
+  /** Set for pipelines: the digest of the steps, to which the stages refer by number. */
   readonly digest?: string;
+  /** Identifies the build and the switches that made the steps. If they make others, the `plan` function is not deterministic. */
+  readonly planner?: string;
 }
 
 /** Whether a stored plan is that of a pipeline, whose outputs have a folder each. */

@@ -87,10 +87,7 @@ export interface RecordedStep {
 export interface StepKind<S> {
   /** Undefined for a step that gives a single value. */
   readonly rows: RowFacts | undefined;
-  /**
-   * The names of the step's properties that are hashed into the plan's digest, in order. Stored plans are
-   * checked against that digest, so the list must never change once it has been released.
-   */
+  /** The names of the step's properties that are hashed into the plan's digest, in order. */
   readonly hashed: readonly (keyof S & string)[];
   /** Returns the earlier steps whose rows or value the step takes, without its side values. */
   inputs(step: S): readonly number[];

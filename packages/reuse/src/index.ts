@@ -7,4 +7,5 @@ export { IncrementalJob, type TaskPlace, type TaskWatch } from "./tasks/incremen
 export { hashOfSteps, ObservedJob } from "./tasks/observed-job.js";
 export { useBroughtFiles } from "./tracking/brought-files.js";
 export { noteGlobals } from "./tracking/built-ins.js";
+export { engineBuild } from "./tracking/runtime.js";
 export { useTempFolder } from "./tracking/temp-folder.js";

@@ -40,6 +40,7 @@ export type {
 } from "./messages/scheduler-input.js";
 export type {
   AssignedRead,
+  Planning,
   ReplicaTarget,
   TaskAssignment,
   WorkerAddress,
@@ -95,6 +96,7 @@ export {
 } from "./table/participants.js";
 export { partitionCountOf, partitionsFor } from "./table/partition-count.js";
 export { encodePartitionSizes, partitionsPerGroup, reportedSizes } from "./table/partition-sizes.js";
+export { repeatedCallsRefusal } from "./table/replan-rules.js";
 export { ranMetric, reusedMetric, reuseOf, type TaskReuse, taskReuse } from "./table/reuse-metrics.js";
 export type { Member, Roster } from "./table/roster.js";
 export type { NextTiming, ScheduleChange, Timing } from "./table/schedule-change.js";
@@ -120,11 +122,13 @@ export { successorTable } from "./table/successor-table.js";
 export type { TableEvent } from "./table/table-event.js";
 export { type TableSnapshot, tableFormat, tableFormatsRead } from "./table/table-snapshot.js";
 export type {
+  BatchWriter,
   FailedAttempt,
   FinishedAttempt,
   MapOutputRef,
   OutputCopy,
   OutputFile,
+  Replan,
   SegmentReplica,
   SegmentSummary,
   TaskResult,

@@ -89,6 +89,9 @@ export const keptJobsMax = 100;
 export const schedulesMax = 1_000;
 export const scheduleBytesMax: number = 16 * 1024 * 1024;
 
+/** How often a job is planned again. More would mean that its workers have different planners, and take turns. */
+export const replansMax = 3;
+
 /** The most due times that wait in one schedule, and so the largest backfill: five years of days, or 83 days of hours. */
 export const queuedDueTimesMax = 2_000;
 /** The number of a schedule's latest due times whose outcome is remembered: over a year of days. */

@@ -17,6 +17,7 @@ export { openJob } from "./executor/job-opening.js";
 export { defaultExportOf, loadDefinition, loadExport, loadJob, resolveParams } from "./executor/load-job.js";
 export { guestMemoryCheck } from "./executor/memory-guard.js";
 export { outputPorts } from "./executor/output-ports.js";
+export { batchWritersOf, planHere } from "./executor/plan-here.js";
 export { assertOtherRows, isLive } from "./executor/repeated-rows.js";
 export { withFileAdvice } from "./executor/retry-advice.js";
 export { inputsOfRun } from "./executor/run-inputs.js";

@@ -37,6 +37,7 @@ import {
 } from "@fanfold/transport";
 import { newJobId } from "../job-id.js";
 import type { ScheduleUser } from "../schedules/schedule-service.js";
+import { specFor } from "../upgrade-peers.js";
 import type { EventHistory } from "../view/event-history.js";
 import type { JobLogs } from "../view/job-logs.js";
 import type { JobVerb } from "../watcher.js";
@@ -257,14 +258,15 @@ export class ClientService {
 
   #accept(link: ClientLink, peer: Peer): LinkHandlers<ClientToCoordinator> {
     return {
-      onMessage: ({ requestId, protocolVersion: version, request }) => {
+      onMessage: (message) => {
+        const { requestId, protocolVersion: version, request } = message;
         const refusal = protocolRefusal(version) ?? accessRefusal(request, peer);
         if (refusal !== undefined) {
           this.#refuse(link, requestId, refusal);
           return;
         }
         try {
-          this.#serve(link, { requestId, request: withRelease(request, version) }, peer);
+          this.#serve(link, { ...message, request: withRelease(request, version) }, peer);
         } catch (error) {
           this.#refuse(link, requestId, FanfoldError.from(error).toReport());
         }
@@ -275,7 +277,7 @@ export class ClientService {
 
   #serve(
     link: ClientLink,
-    { requestId, request }: Omit<ClientToCoordinator, "protocolVersion">,
+    { requestId, protocolVersion: release, request }: ClientToCoordinator,
     caller: Caller,
   ): void {
     if (request.type !== "describeCluster") this.#dependencies.assertLeading();
@@ -318,7 +320,7 @@ export class ClientService {
       case "getJob":
       case "listJobs":
       case "getSpec":
-        this.#read(link, requestId, () => this.#answer(link, requestId, this.#lookUp(request)));
+        this.#read(link, requestId, () => this.#answer(link, requestId, this.#lookUp(request, release)));
         return;
       case "watchJob":
         this.#read(link, requestId, () => this.#watch(link, requestId, request.jobId));
@@ -355,12 +357,15 @@ export class ClientService {
     }
   }
 
-  #lookUp(request: Extract<ClientRequest, { type: "getJob" | "listJobs" | "getSpec" }>): ClientResult {
+  #lookUp(
+    request: Extract<ClientRequest, { type: "getJob" | "listJobs" | "getSpec" }>,
+    release: number,
+  ): ClientResult {
     if (request.type === "listJobs") return { type: "jobs", jobs: this.#dependencies.describeJobs() };
     if (request.type === "getJob") return { type: "job", job: this.#jobOf(request.jobId) };
     const spec = this.#dependencies.specOf(request.jobId);
     if (spec === undefined) throw unknownJob(request.jobId);
-    return { type: "spec", spec };
+    return { type: "spec", spec: specFor(release, spec) };
   }
 
   async #storeBundle(
@@ -425,9 +430,7 @@ export class ClientService {
 
   #watch(link: ClientLink, requestId: number, jobId: string): void {
     const job = this.#jobOf(jobId);
-    const watchers = this.#watchers.get(jobId) ?? new Set();
-    watchers.add(link);
-    this.#watchers.set(jobId, watchers);
+    this.#watchers.getOrInsert(jobId, new Set()).add(link);
     const entries = this.#dependencies.logs.of(jobId);
     if (entries.length > 0) this.#send(link, { type: "jobLog", entries });
     this.#answer(link, requestId, { type: "job", job });

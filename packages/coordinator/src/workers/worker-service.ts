@@ -25,6 +25,7 @@ import {
 import { ClockSkew } from "../peers/clock-skew.js";
 import type { ClusterSnapshot } from "../peers/cluster-snapshot.js";
 import type { NodeLog, WorkerContacts } from "../ports.js";
+import { assignmentFor } from "../upgrade-peers.js";
 import { pagedWorkerLink } from "./paged-worker-link.js";
 import { ReachChecks } from "./reach-checks.js";
 import { SegmentTokens } from "./segment-tokens.js";
@@ -135,7 +136,8 @@ export class WorkerService {
   assign(workerId: string, order: Extract<CoordinatorToWorker, { type: "assignTask" }>): void {
     const { reads, attempt } = order.assignment;
     const segmentsToken = reads === undefined ? undefined : this.#tokens.ofJob(attempt.jobId);
-    this.send(workerId, segmentsToken === undefined ? order : { ...order, segmentsToken });
+    const assignment = assignmentFor(this.#sessions.get(workerId)?.info.release, order.assignment);
+    this.send(workerId, { ...order, assignment, ...(segmentsToken !== undefined && { segmentsToken }) });
   }
 
   /** Returns the workers with a link. */

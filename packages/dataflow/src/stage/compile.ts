@@ -45,10 +45,7 @@ export interface Compiled {
   readonly pipeline?: PipelineSteps;
   /** The digest of a pipeline's steps, which its plans carry. */
   readonly digest?: string;
-  /**
-   * Groups the code into stages. Workers do not call this; they run the plan in the log. @throws
-   * `JOB_INVALID`
-   */
+  /** Groups the code into stages. Tasks run the plan in the log instead. @throws `JOB_INVALID` */
   plan(hints?: PlanHints): Plan;
   /** Checks that a plan with this digest was made from the same steps as this code. @throws `PLAN_DIFFERS` */
   check(digest: string | undefined): void;
@@ -63,14 +60,28 @@ export interface Compiled {
 
 /**
  * @param params the parameters, after the definition's schema has resolved them
- * @param digest the digest of a stored plan. With it, this is `compileAccepted`.
- * @throws `JOB_INVALID` for an invalid plan
+ * @param digest the digest of a stored plan whose stages will be run. With it, this is `compileAccepted`.
+ * @throws `JOB_INVALID` for an invalid plan; `PLAN_DIFFERS` if the steps have another digest
  */
 export function compile(definition: AnyJob | AnyPipeline, params: unknown, digest?: string): Compiled {
-  if (digest !== undefined && isPipeline(definition)) return compileAccepted(definition, params, digest);
+  const code = compiled(definition, params, digest !== undefined);
+  if (digest === undefined || digest === code.digest) return code;
+  const message = `The steps of ${code.name} are not those of its plan. Either that was made by another version of Fanfold or with another FANFOLD_OFF, or plan() is not deterministic.`;
+  throw new FanfoldError("PLAN_DIFFERS", message, { details: { retry: "never" } });
+}
+
+/** Compiles a job that is already submitted, without the checks that only judge a plan. */
+export function compileAccepted(definition: AnyJob | AnyPipeline, params: unknown): Compiled {
+  return compiled(definition, params, true);
+}
+
+function compiled(definition: AnyJob | AnyPipeline, params: unknown, isAccepted: boolean): Compiled {
   if (isPipeline(definition)) {
     const splitsDistinct = !isSwitchedOff("split-distinct");
-    return compileSteps(() => stepsOfPipeline(definition, params, { splitsDistinct }));
+    return compileSteps(
+      () => stepsOfPipeline(definition, params, { splitsDistinct, isAccepted }),
+      isAccepted,
+    );
   }
   return {
     name: definition.name,
@@ -81,30 +92,6 @@ export function compile(definition: AnyJob | AnyPipeline, params: unknown, diges
     check: () => undefined,
     programOf: ({ kind }) => programOfJob(definition, kind),
   };
-}
-
-/**
- * Compiles a job that is already submitted, without the checks that only judge a plan.
- *
- * A plan names steps by number, and the steps depend on the client's release and switches. So a process follows
- * the client that made the plan. The digest shows what the client chose.
- */
-export function compileAccepted(
-  definition: AnyJob | AnyPipeline,
-  params: unknown,
-  digest?: string,
-): Compiled {
-  if (!isPipeline(definition)) return compile(definition, params);
-  const compiled = (splitsDistinct: boolean, isLegacy = false): Compiled =>
-    compileSteps(
-      () => stepsOfPipeline(definition, params, { splitsDistinct, isLegacy, isAccepted: true }),
-      true,
-    );
-  const isOn = !isSwitchedOff("split-distinct");
-  const own = compiled(isOn);
-  if (digest === undefined || own.digest === digest) return own;
-  const other = compiled(!isOn);
-  return other.digest === digest ? other : compiled(false, true);
 }
 
 /** Compiles a chain for the calling process. All its tasks share the same functions. @throws `JOB_INVALID` */

@@ -167,7 +167,7 @@ async function changeFor(
     dir,
     collectRecords: false,
     earlier: plan,
-    accepted: code.digest === bundle ? plan.digest : undefined,
+    isAccepted: code.digest === bundle,
     isRepeated: schedule !== undefined,
   });
   const change = await changeOf(

@@ -1,5 +1,5 @@
 /** Decides which results of a failed job can be kept when it is resumed with changed code or options. */
-import { compile } from "@fanfold/dataflow";
+import { type Compiled, compileAccepted } from "@fanfold/dataflow";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -11,10 +11,23 @@ import {
   type Plan,
   type Stage,
 } from "@fanfold/job";
-import { type PipelineSteps, plainText, sameStages, stagesWithOtherShuffles } from "@fanfold/planner";
+import {
+  fingerprintsOf,
+  nameOf,
+  type PipelineSteps,
+  plainText,
+  sameStages,
+  stagesWithOtherShuffles,
+} from "@fanfold/planner";
 import { decodeValue } from "@fanfold/records";
-import { type JobChange, type JobSpec, type JobSummary, stageLabel } from "@fanfold/scheduler";
-import { inputsOfRun, resolveParams, stageHashesOf } from "@fanfold/worker";
+import {
+  type JobChange,
+  type JobSpec,
+  type JobSummary,
+  repeatedCallsRefusal,
+  stageLabel,
+} from "@fanfold/scheduler";
+import { batchWritersOf, inputsOfRun, resolveParams, stageHashesOf } from "@fanfold/worker";
 import { warnCaller } from "../process-warnings.js";
 import { scanOfInput } from "./pipeline-spec.js";
 import type { Prepared, SubmitOptions } from "./submission.js";
@@ -87,10 +100,20 @@ export async function changeOf(
       `${spec.name} writes other tables or columns than before: run it again with fanfold submit.`,
     );
   checkSkipped(spec, next.spec);
-  const same = await stagesThatStay(failed, next);
+  const definition = await failed.load();
+  const code = compileAccepted(
+    definition,
+    await resolveParams(definition, decodeValue(spec.params as Uint8Array)),
+  );
+  if (code.digest !== spec.plan.digest && code.pipeline && next.steps) {
+    checkStartOver(failed, code.pipeline, { ...next, steps: next.steps }, from);
+    return { bundle, plan, anew: plan.stages.map(({ id }) => id) };
+  }
+  const same = stagesThatStay(spec, code, next);
   const refitted = stagesWithOtherShuffles(spec.plan, plan, next.steps);
   const others = plan.stages.filter(({ id }) => !same.has(id) || refitted.includes(id));
-  if (from === undefined) checkNoCallsRepeat(failed, same);
+  const repeating = stagesOfCalls(failed).find(({ id }) => !same.has(id));
+  if (from === undefined && repeating !== undefined) throw callsMayRepeat(spec, repeating);
   const first =
     from === undefined
       ? await stagesWithOtherCode(failed, next, others)
@@ -106,6 +129,33 @@ export async function changeOf(
     plan,
     anew: [...new Set([...first, ...others].map(({ id }) => id))].sort((a, b) => a - b),
   };
+}
+
+/**
+ * Checks that a job may run all its stages again, because the stored ones do not refer to the steps that its code has now.
+ *
+ * @param before the steps of the job's old code, as this build makes them
+ * @throws `PLAN_DIFFERS` if calls or batches could be repeated; `USAGE` for an unknown step
+ */
+function checkStartOver(
+  { spec, summary }: FailedJob,
+  before: PipelineSteps,
+  { spec: { plan, bundle }, steps }: Changed & { readonly steps: PipelineSteps },
+  from: string | undefined,
+): void {
+  // Any changed function may give a writer other rows.
+  const writers = batchWritersOf(before).map((each) =>
+    bundle === spec.bundle ? each : { ...each, isRepeatable: false },
+  );
+  const refusal = repeatedCallsRefusal(spec.plan, summary.stages, { plan, writers });
+  if (refusal !== undefined) throw FanfoldError.fromReport(refusal);
+  if (from !== undefined) return void stagesNamed(from, plan, steps);
+  const hashOf = (all: PipelineSteps, { name }: Stage): string | undefined =>
+    fingerprintsOf(all)[all.steps.findIndex((step) => nameOf(step) === name)]?.hash;
+  const changed = begunCalls({ spec, summary }).find(
+    (stage) => hashOf(before, stage) !== hashOf(steps, stage),
+  );
+  if (changed !== undefined) throw callsMayRepeat(spec, changed);
 }
 
 /**
@@ -127,19 +177,18 @@ function checkSkipped({ name, sources = [] }: JobSpec, next: JobSpec): void {
  * Returns the stages on which the results of async steps depend, for those async steps that have begun. Repeating
  * their calls may cost money.
  */
-function stagesOfCalls({ spec: { plan }, summary }: FailedJob): readonly Stage[] {
-  const calling = plan.stages.filter(
-    ({ id, makesCalls }) => makesCalls && summary.stages[id]?.startedMs != null,
-  );
-  return [...before(calling, plan), ...calling];
+function stagesOfCalls(failed: FailedJob): readonly Stage[] {
+  const calling = begunCalls(failed);
+  return [...before(calling, failed.spec.plan), ...calling];
 }
 
-/** @throws `PLAN_DIFFERS` */
-function checkNoCallsRepeat(failed: FailedJob, same: ReadonlySet<number>): void {
-  const changed = stagesOfCalls(failed).find(({ id }) => !same.has(id));
-  if (changed === undefined) return;
-  const message = `The steps of ${failed.spec.name} have changed at ${stageLabel(changed)}, so an async step may repeat its calls. To allow that, specify the first step to run again, as in --from ${quoted(changed)}.`;
-  throw new FanfoldError("PLAN_DIFFERS", message);
+function begunCalls({ spec, summary }: Pick<FailedJob, "spec" | "summary">): readonly Stage[] {
+  return spec.plan.stages.filter(({ id, makesCalls }) => makesCalls && summary.stages[id]?.startedMs != null);
+}
+
+function callsMayRepeat({ name }: JobSpec, changed: Stage): FanfoldError {
+  const message = `The steps of ${name} have changed at ${stageLabel(changed)}, so an async step may repeat its calls. To allow that, specify the first step to run again, as in --from ${quoted(changed)}.`;
+  return new FanfoldError("PLAN_DIFFERS", message);
 }
 
 /**
@@ -209,13 +258,10 @@ function readersOf({ reader, sources }: JobSpec): readonly unknown[] {
   }));
 }
 
-async function stagesThatStay({ spec, load }: FailedJob, next: Changed): Promise<ReadonlySet<number>> {
+function stagesThatStay(spec: JobSpec, before: Compiled, next: Changed): ReadonlySet<number> {
   const { plan, bundle } = next.spec;
   if (bundle === spec.bundle && plainText(plan) === plainText(spec.plan))
     return new Set(plan.stages.map(({ id }) => id));
-  const definition = await load();
-  const params = await resolveParams(definition, decodeValue(spec.params as Uint8Array));
-  const before = compile(definition, params, spec.plan.digest);
   if (next.steps !== undefined && before.pipeline !== undefined)
     return sameStages({ steps: before.pipeline, plan: spec.plan }, { steps: next.steps, plan });
   const isSame =

@@ -1,6 +1,6 @@
 /** Builds the job spec of a pipeline: its plan, and the files of each input. */
 
-import { type Compiled, compile } from "@fanfold/dataflow";
+import { type Compiled, compile, compileAccepted, hasJoin } from "@fanfold/dataflow";
 import {
   type AnyPipeline,
   catalogScheme,
@@ -17,7 +17,7 @@ import { conditionsOnFiles } from "@fanfold/planner";
 import type { JobSource, JobSpec } from "@fanfold/scheduler";
 import { inStoreRunAt, resolveLocation, type StoreRun } from "@fanfold/stores";
 import { tableOf } from "@fanfold/tables";
-import { planWithFallback } from "./fallback-plan.js";
+import { planHere } from "@fanfold/worker";
 import { fileList, type GivenFiles, type GivenInputs, refuseFiles } from "./given-inputs.js";
 import { onlyRecords, type RecordInputs } from "./given-records.js";
 
@@ -28,10 +28,6 @@ interface PipelineGiven {
   readonly bundle: Uint8Array;
   /** The plan of a job that is resumed. Its joins must be planned as they were. */
   readonly earlier?: Plan | undefined;
-  /**
-   * Disables broadcast joins. They run while one input record is processed, so skipping one bad match would
-   * skip all its matches.
-   */
   readonly skipsRecords: boolean;
   readonly setsPartitions: boolean;
   readonly isIncremental: boolean;
@@ -70,14 +66,10 @@ export async function pipelinePart(
     isIncremental,
     isRepeated,
     skipsRecords,
-    earlier: earlier?.stages,
     bundle: new TextDecoder().decode(bundle),
   };
-  const plan = planWithFallback(code, hints, {
-    earlier,
-    shufflesAll: skipsRecords && hasJoin(code),
-  });
-  compile(pipeline, params, earlier && plan.digest).check(plan.digest);
+  const plan = planHere(code, hints, earlier);
+  (earlier ? compileAccepted : compile)(pipeline, params).check(plan.digest);
   const listed = skipsRecords ? sources : sources.map((source, index) => withConditions(source, index, plan));
   return { name: pipeline.name, plan, ...sources[0]!, sources: listed };
 }
@@ -91,10 +83,6 @@ export function withConditions(source: JobSource, index: number, plan: Plan): Jo
 export function scanOfInput({ stages }: Plan, index: number): ScanRequest {
   const steps = stages.find(({ input }) => input.type === "splits" && input.source === index)?.steps;
   return steps === undefined ? {} : scanOf(steps);
-}
-
-function hasJoin({ pipeline }: Compiled): boolean {
-  return pipeline!.steps.some(({ type }) => type === "join" || type === "joinOn");
 }
 
 /** Measures the inputs, so that the planner can choose how to join them. */

@@ -5,7 +5,7 @@
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Compiled, chainBindingOf, compile, keepsNumbers } from "@fanfold/dataflow";
+import { type Compiled, chainBindingOf, compile, compileAccepted, keepsNumbers } from "@fanfold/dataflow";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -144,8 +144,8 @@ interface Place {
   readonly slots?: number | undefined;
   /** The plan of a job that is resumed. */
   readonly earlier?: Plan;
-  /** The digest of that plan, if the job is resumed with the same code. */
-  readonly accepted?: string | undefined;
+  /** Whether the job is resumed with the same code, which is then not judged again. */
+  readonly isAccepted?: boolean;
   /** The plan serves all runs of a schedule. */
   readonly isRepeated?: boolean;
   /** Records in place of input files. They are written to `dir`. */
@@ -177,7 +177,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
   const params = options.params ?? {};
   const resolved = await resolveParams(definition, params);
   checkOutput(options);
-  const code = await withMappedStacks(() => compile(definition, resolved, place.accepted));
+  const code = await withMappedStacks(() => compilerOf(place)(definition, resolved));
   const output = outputPart(code, options);
   const records = await recordInputsOf(definition, place.records, place);
   const common = {
@@ -249,6 +249,10 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
   };
   checkBatchWrites(steps, whole);
   return { bundle, pipeline, steps, spec: withSplitChoices(whole, code, place) };
+}
+
+function compilerOf({ isAccepted }: Place): typeof compileAccepted {
+  return isAccepted ? compileAccepted : compile;
 }
 
 function withSplitChoices(spec: JobSpec, code: Compiled, { slots }: Place): JobSpec {

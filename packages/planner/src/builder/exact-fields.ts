@@ -33,7 +33,7 @@ export function withExactFields(pipeline: PipelineSteps, list: StepList): Pipeli
   const warnings: Warning[] = [];
   const textDecimalOf = textDecimalsOf(pipeline);
   const steps = pipeline.steps.map((step) => {
-    const decimals = list.options.isLegacy ? [] : decimalsInTuple(step, certain);
+    const decimals = decimalsInTuple(step, certain);
     if (decimals.length > 0) return { ...step, decimals };
     const operandsIn = (place: TypedPlace) => kindOf(step).operands?.(step, place) ?? {};
     const { ordered = [], matched = [], matchedKeys = [], inUnits } = operandsIn(written);

@@ -24,7 +24,6 @@ export function fileSizeOf(
   name: string,
   { sizes, to: { writer, sink } }: WrittenRows,
 ): FileSize | undefined {
-  if (list.options.isLegacy) return undefined;
   const [chosen, other] = knownOptions(list, `write of the output ${name}`, sizes ?? {});
   if (chosen === undefined) return undefined;
   const [unit, value] = chosen as [FileSize["unit"], unknown];

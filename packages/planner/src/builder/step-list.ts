@@ -24,8 +24,6 @@ export interface BuildOptions {
   readonly splitsDistinct?: boolean;
   /** Whether the job is already submitted. It is not judged again, because an earlier release may have accepted it. */
   readonly isAccepted?: boolean;
-  /** Builds the steps of a plan that 0.4.0 or an earlier release has stored: without file sizes, and with all keys as they are. */
-  readonly isLegacy?: boolean;
   /** See `PipelineSteps.runsOnce`. */
   readonly runsOnce?: boolean;
 }

@@ -4,6 +4,7 @@ import * as v from "valibot";
 import { decodePlain } from "../frames/codec.js";
 import { member, memberList } from "../schemas/cluster-members.js";
 import { manifestFiles, manifestSummary } from "../schemas/publication-schemas.js";
+import { replan } from "../schemas/report-schemas.js";
 import * as s from "../schemas/schemas.js";
 import { jobStorage } from "../schemas/storage-probe.js";
 import { accessChange } from "./access-messages.js";
@@ -29,6 +30,7 @@ const failed = s.record<FailedAttempt>({
   kind: s.oneOf(["failed", "exited", "lost", "fetchFailed"]),
   error: s.errorReport,
   missing: s.optional(s.mapOutputRefs),
+  replan: s.optional(replan),
 });
 
 /** One schema per type of command. The compiler reports a missing one. */

@@ -1,6 +1,13 @@
 /** Messages between a worker's daemon and its executor processes, over loopback. */
 import type { ErrorReport } from "@fanfold/job";
-import type { AttemptId, MapOutputEntry, MapOutputRef, TaskAssignment, TaskResult } from "@fanfold/scheduler";
+import type {
+  AttemptId,
+  MapOutputEntry,
+  MapOutputRef,
+  Replan,
+  TaskAssignment,
+  TaskResult,
+} from "@fanfold/scheduler";
 import type { SnapshotName, SnapshotSignal } from "@fanfold/snapshot";
 import { createCodec, type MessageCodec } from "../frames/codec.js";
 import type { LongList } from "../frames/pages.js";
@@ -20,6 +27,7 @@ import {
 } from "../schemas/cluster-snapshot.js";
 import { type JobLogLevel, jobLogLevel } from "../schemas/job-log-schema.js";
 import { mapOutputEntry } from "../schemas/map-output-schemas.js";
+import { replan } from "../schemas/report-schemas.js";
 import * as s from "../schemas/schemas.js";
 import { taskAssignment } from "../schemas/task-assignment.js";
 
@@ -163,7 +171,12 @@ export type ExecutorToDaemon =
       readonly stderr: number;
     }
   | { readonly type: "finished"; readonly attempt: AttemptId; readonly result: TaskResult }
-  | { readonly type: "failed"; readonly attempt: AttemptId; readonly error: ErrorReport }
+  | {
+      readonly type: "failed";
+      readonly attempt: AttemptId;
+      readonly error: ErrorReport;
+      readonly replan?: Replan;
+    }
   | {
       readonly type: "fetchFailed";
       readonly attempt: AttemptId;
@@ -279,6 +292,7 @@ const executorToDaemon = s.variant<ExecutorToDaemon>("type", [
     type: s.literal("failed"),
     attempt: s.attemptId,
     error: s.errorReport,
+    replan: s.optional(replan),
   }),
   s.record<FromExecutor<"fetchFailed">>({
     type: s.literal("fetchFailed"),

@@ -46,6 +46,7 @@ import { type JobLogEntry, jobLogEntry } from "../schemas/job-log-schema.js";
 import { storeUsage } from "../schemas/job-summary-schema.js";
 import { mapOutputEntry, mapOutputHolder } from "../schemas/map-output-schemas.js";
 import { manifestSummary, publicationWinner } from "../schemas/publication-schemas.js";
+import { attemptReport } from "../schemas/report-schemas.js";
 import * as s from "../schemas/schemas.js";
 import { type Probe, type Probed, probed, probeFields, storageView } from "../schemas/storage-probe.js";
 import { taskAssignment } from "../schemas/task-assignment.js";
@@ -278,7 +279,7 @@ export const workerToCoordinator: s.SchemaOf<WorkerToCoordinator> = s.variant<Wo
     lockWaits: s.optional(s.list(s.record<LockWait>({ jobId: s.name, out: s.text, heldBy: s.text }))),
     clockMs: s.optional(s.amount),
   }),
-  s.record<FromWorker<"attemptReported">>({ type: s.literal("attemptReported"), report: s.attemptReport }),
+  s.record<FromWorker<"attemptReported">>({ type: s.literal("attemptReported"), report: attemptReport }),
   s.record<FromWorker<"inputsListed">>({
     type: s.literal("inputsListed"),
     storeUsage: s.optional(storeUsage),

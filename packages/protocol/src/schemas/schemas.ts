@@ -26,7 +26,6 @@ import {
 } from "@fanfold/job";
 import type {
   AttemptId,
-  AttemptReport,
   JobChange,
   JobSource,
   JobSpec,
@@ -356,12 +355,13 @@ export const specOptions: SchemaOf<SpecOptions> = record<SpecOptions>({
   sampleBytes: optional(list(whole, readsMax)),
 });
 
-const plan = record<Plan>({
+export const plan: SchemaOf<Plan> = record<Plan>({
   stages: list(stage, stagesMax),
   sourceBytes: optional(list(orNull(whole), readsMax)),
   fallback: optional(list(stage, stagesMax)),
   hasFallenBack: optional(literalTrue),
   digest: optional(digest),
+  planner: optional(text),
 });
 
 const parts = optional(list(digest, 4_096));
@@ -472,26 +472,3 @@ export const workerAddress: SchemaOf<WorkerAddress> = record<WorkerAddress>({
   workerId: name,
   shuffleUrl: path,
 });
-
-export const attemptReport: SchemaOf<AttemptReport> = variant<AttemptReport>("type", [
-  record<Extract<AttemptReport, { type: "finished" }>>({
-    type: literal("finished"),
-    attempt: attemptId,
-    inputsVersion: whole,
-    result: taskResult,
-  }),
-  record<Extract<AttemptReport, { type: "failed" | "exited" }>>({
-    type: oneOf(["failed", "exited"]),
-    attempt: attemptId,
-    inputsVersion: optional(whole),
-    error: errorReport,
-  }),
-  record<Extract<AttemptReport, { type: "fetchFailed" }>>({
-    type: literal("fetchFailed"),
-    attempt: attemptId,
-    inputsVersion: optional(whole),
-    error: errorReport,
-    missing: mapOutputRefs,
-  }),
-  record<Extract<AttemptReport, { type: "stopped" }>>({ type: literal("stopped"), attempt: attemptId }),
-]);

@@ -1,5 +1,5 @@
 import type { PartitionPiece, TaskParts } from "@fanfold/job";
-import type { AssignedRead, ReplicaTarget, TaskAssignment } from "@fanfold/scheduler";
+import type { AssignedRead, Planning, ReplicaTarget, TaskAssignment } from "@fanfold/scheduler";
 import {
   attemptId,
   bytes,
@@ -18,6 +18,7 @@ import {
   specOptions,
   split,
   stage,
+  text,
   whole,
   workerAddress,
 } from "./schemas.js";
@@ -63,6 +64,13 @@ export const taskAssignment: SchemaOf<TaskAssignment> = record<TaskAssignment>({
       stage,
       tasks: whole,
       digest,
+      planning: optional(
+        record<Planning>({
+          planner: optional(text),
+          sourceBytes: optional(list(orNull(whole), readsMax)),
+          isRepeated: optional(literalTrue),
+        }),
+      ),
       canFallBack: optional(literalTrue),
       jobOut: optional(orNull(path)),
     }),

@@ -41,7 +41,7 @@ function nameOfZone(): string | undefined {
  * Returns the file name of the executor's bundle. It contains a hash of the content, so it distinguishes
  * builds with the same version number.
  */
-function engineBuild(): string | undefined {
+export function engineBuild(): string | undefined {
   const isProgram = (name: string): boolean => /^executor-[\da-f]+\.cjs$/.test(name);
   const own = basename(import.meta.url);
   // Prefer the name of the running file, because the folder may hold a newer build.

@@ -54,7 +54,7 @@ export function assignmentOf(
     ...(stage.hasUntoldFailure(attempt.task) ? { tracesRecords: true as const } : {}),
   };
   const { boundaries, stage: plan } = stage;
-  const { digest, fallback } = spec.plan;
+  const { digest, fallback, planner, sourceBytes } = spec.plan;
   const canFallBack = fallback !== undefined && { canFallBack: true as const };
   const { coalesced, ...place } = taskPlace(plan, attempt.task, stage);
   const reads = readsOf(plan).map((read, index) =>
@@ -89,6 +89,11 @@ export function assignmentOf(
             stage: plan,
             tasks: partCount(stage) ?? stage.tasks,
             digest,
+            planning: {
+              ...(planner && { planner }),
+              ...(sourceBytes && { sourceBytes }),
+              ...(spec.schedule && { isRepeated: true }),
+            },
             ...canFallBack,
           },
         }),

@@ -239,7 +239,8 @@ export class WorkerEvents {
       const error = report.type === "exited" ? loggedExit(told, attempt.job.job, id) : told;
       // Heartbeats may never show the full disk, because a failed attempt's files are removed at once.
       if (error.code === "DISK_FULL" && error.details?.["use"] !== "output") this.#makeRoom(workerId);
-      this.#leader.batch.addFailure({ attempt: id, workerId, kind: report.type, error });
+      const replan = report.replan && { replan: report.replan };
+      this.#leader.batch.addFailure({ attempt: id, workerId, kind: report.type, error, ...replan });
     }
   }
 

@@ -15,7 +15,7 @@ import type { PublicationStep } from "../table/participants.js";
 import type { DueRun } from "../table/schedule-list.js";
 import type { StorageView } from "../table/storage-view.js";
 import type { TableEvent } from "../table/table-event.js";
-import type { MapOutputRef, OutputCopy, TaskResult } from "../table/task-result.js";
+import type { MapOutputRef, OutputCopy, Replan, TaskResult } from "../table/task-result.js";
 
 export type SchedulerInput =
   /**
@@ -236,6 +236,7 @@ export type AttemptReport =
       readonly attempt: AttemptId;
       readonly inputsVersion?: number;
       readonly error: ErrorReport;
+      readonly replan?: Replan;
     }
   | {
       readonly type: "fetchFailed";

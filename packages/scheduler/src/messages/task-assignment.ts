@@ -1,5 +1,5 @@
 /** Everything that an executor needs to run one attempt. */
-import type { PartitionPiece, Split, Stage, TaskParts } from "@fanfold/job";
+import type { PartitionPiece, Plan, Split, Stage, TaskParts } from "@fanfold/job";
 import type { AttemptId } from "../attempt-id.js";
 import type { JobSpec, SpecOptions } from "../table/job-spec.js";
 
@@ -61,6 +61,7 @@ export interface TaskAssignment {
     readonly stage: Stage;
     readonly tasks: number;
     readonly digest: string;
+    readonly planning?: Planning;
     /**
      * Set if the job has a fallback plan without broadcast joins. A task then reports a broadcast side that
      * is too large, so that the job can switch plans.
@@ -69,6 +70,12 @@ export interface TaskAssignment {
     /** The output folder of the job. A task that only shows rows has no output, but reads the async results that are staged there. */
     readonly jobOut?: string | null;
   };
+}
+
+/** The facts that a worker needs to plan a job again. */
+export interface Planning extends Pick<Plan, "planner" | "sourceBytes"> {
+  /** Set for the run of a schedule. */
+  readonly isRepeated?: true;
 }
 
 /** One partition, to be read from every segment of a stage. */

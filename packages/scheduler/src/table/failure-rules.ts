@@ -48,7 +48,7 @@ export function applyFailure(
   const stage = job?.stages[attempt.stage];
   if (job === undefined || stage === undefined || !stage.hasTask(attempt.task)) return;
   if (failure.kind === "lost") stage.lostAttempts += 1;
-  if (failure.kind === "lost" || !job.takesResults || asksForFallback(failure)) return;
+  if (failure.kind === "lost" || !job.takesResults || asksForFallback(failure) || failure.replan) return;
   if (stage.columns.state[attempt.task] === taskDone || stage.isSkipped) return;
   const { kind, error } = failure;
   const message = error.message.slice(0, historyTextMax);

@@ -55,6 +55,8 @@ export class JobRecord {
   publicationRound = 0;
   /** The stage to which each rollback went back, since the job was submitted or resumed. */
   rollbacks: number[] = [];
+  /** How often the job was planned again, since it was submitted or resumed. */
+  replans = 0;
   readonly counters: Totals = new Map();
   readonly skips: Skips = new Map();
   /** It has the ignored warnings too, because a job can be resumed with other options. */

@@ -26,7 +26,8 @@ import { codeOf, isFinalState, type JobSpec, updatesOutput } from "./job-spec.js
 import { changeNotices, type NoticeBox, noNotices, noteOutcome, noteStopped } from "./notice-box.js";
 import { foldersOf } from "./participants.js";
 import { listChecksum, plainBytes, plainChecksum, withColumnChecksums } from "./plain-checksum.js";
-import { checkPlan } from "./plan-rules.js";
+import { planRefusal } from "./plan-rules.js";
+import { planAgain } from "./replan-rules.js";
 import { addCopies } from "./replica-rules.js";
 import { applyResult, changesLayout } from "./result-rules.js";
 import { fallBack, publicationRefusal, resumeFailed, startOver, supersede } from "./resume-rules.js";
@@ -314,8 +315,9 @@ export class JobTable {
         for (const failure of command.failures) {
           const job = this.#jobs.get(failure.attempt.jobId);
           applyFailure(job, failure, command, events);
-          if (job?.takesResults && asksForFallback(failure))
-            fallBack(job, failure.error, command.atMs, events);
+          if (job?.takesResults !== true) continue;
+          if (failure.replan !== undefined) planAgain(job, failure.replan, command.atMs, events);
+          else if (asksForFallback(failure)) fallBack(job, failure.error, command.atMs, events);
         }
         break;
       case "jobDiscarded":
@@ -425,11 +427,8 @@ export class JobTable {
 
   /** Returns the reason why a job with this spec cannot be accepted now, if there is one. See `JobSubmitted.sharesOutput`. */
   refusalOf(spec: JobSpec, sharesOutput = false): ErrorReport | undefined {
-    try {
-      checkPlan(spec.plan);
-    } catch (error) {
-      return FanfoldError.from(error, "JOB_INVALID").toReport();
-    }
+    const malformed = planRefusal(spec.plan);
+    if (malformed !== undefined) return malformed;
     if (this.#jobs.size - this.#finished.size >= unfinishedJobsMax) {
       return {
         code: "LIMIT_EXCEEDED",

@@ -4,8 +4,8 @@
  */
 
 import {
+  type ErrorReport,
   errorOfStage,
-  FanfoldError,
   isPipelinePlan,
   type Plan,
   readsOf,
@@ -25,26 +25,18 @@ import { PartitionSizes } from "./partition-sizes.js";
 import { StageTable } from "./stage-table.js";
 import type { TableEvent } from "./table-event.js";
 
-/**
- * Rejects a malformed plan before it is stored in the log.
- *
- * @throws `JOB_INVALID`.
- */
-export function checkPlan(plan: Plan): void {
-  if (plan.stages.length < 1 || plan.stages.length > stagesMax) {
-    const advice = "; a loop adds stages for each round, so use fewer rounds";
-    throw new FanfoldError(
-      "JOB_INVALID",
-      `a plan has 1 to ${stagesMax} stages, not ${plan.stages.length}${isPipelinePlan(plan) ? advice : ""}`,
-    );
+/** Returns why a plan is malformed, if it is. The table must not store such a plan. */
+export function planRefusal(plan: Plan): ErrorReport | undefined {
+  const { stages } = plan;
+  const invalid = (message: string): ErrorReport => ({ code: "JOB_INVALID", message });
+  if (stages.length < 1 || stages.length > stagesMax) {
+    const advice = isPipelinePlan(plan) ? "; a loop adds stages for each round, so use fewer rounds" : "";
+    return invalid(`a plan has 1 to ${stagesMax} stages, not ${stages.length}${advice}`);
   }
-  plan.stages.forEach((stage, index) => {
-    if (stage.id !== index || !isSound(stage, plan))
-      throw new FanfoldError("JOB_INVALID", `stage ${index} of the plan does not fit the others`);
-  });
-  if (!plan.stages.some((stage) => stage.output.type === "sink")) {
-    throw new FanfoldError("JOB_INVALID", "no stage of the plan produces output");
-  }
+  const unfit = stages.findIndex((stage, index) => stage.id !== index || !isSound(stage, plan));
+  if (unfit >= 0) return invalid(`stage ${unfit} of the plan does not fit the others`);
+  const hasOutput = stages.some((stage) => stage.output.type === "sink");
+  return hasOutput ? undefined : invalid("no stage of the plan produces output");
 }
 
 /** Whether a stage refers only to earlier stages, and to outputs of the right kind. */

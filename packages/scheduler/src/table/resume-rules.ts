@@ -59,6 +59,7 @@ export function resumeFailed(job: JobRecord, { atMs, change }: JobResumed, event
   job.error = undefined;
   job.finishedMs = null;
   job.rollbacks = [];
+  job.replans = 0;
   if ((change ?? job.spec).options.deadlineMs !== undefined) job.resumedMs = atMs;
   if (!job.isPlanned) {
     if (change !== undefined) job.spec = changedSpec(job.spec, change);
@@ -88,7 +89,7 @@ export function resumeFailed(job: JobRecord, { atMs, change }: JobResumed, event
  * Returns the change with its plan replaced by the fallback plan, which has no broadcast joins. Stages that
  * are the same in the job's current plan keep their results.
  */
-function withoutBroadcasts(job: JobRecord, change: JobChange): JobChange {
+export function withoutBroadcasts(job: JobRecord, change: JobChange): JobChange {
   const { fallback: stages, ...plan } = change.plan;
   if (stages === undefined) return change;
   // A rerun round would not know that an earlier one has ended its loop, so a plan with a loop starts over.

@@ -57,6 +57,7 @@ const jobOptionalFields: { readonly [K in JobOption]: true } = {
   firstVersion: true,
   publicationRound: true,
   rollbacks: true,
+  replans: true,
   workerRelease: true,
   storage: true,
   coalescesUpTo: true,
@@ -70,6 +71,7 @@ type JobOption =
   | "firstVersion"
   | "publicationRound"
   | "rollbacks"
+  | "replans"
   | "workerRelease"
   | "storage"
   | "coalescesUpTo"

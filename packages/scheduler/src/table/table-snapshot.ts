@@ -86,6 +86,7 @@ export interface JobSnapshot {
   readonly publicationRound?: number;
   readonly workerRelease?: number;
   readonly rollbacks?: readonly number[];
+  readonly replans?: number;
   readonly storage?: JobStorage;
   readonly coalescesUpTo?: number;
   readonly stoppedBy?: string;
@@ -171,6 +172,7 @@ export function takeJob(job: JobRecord): JobSnapshot {
     ...(job.publicationRound === 0 ? {} : { publicationRound: job.publicationRound }),
     ...(job.workerRelease === unnamedRelease ? {} : { workerRelease: job.workerRelease }),
     ...(job.rollbacks.length === 0 ? {} : { rollbacks: [...job.rollbacks] }),
+    ...(job.replans === 0 ? {} : { replans: job.replans }),
     ...(job.storage === undefined ? {} : { storage: job.storage }),
     ...(job.coalescesUpTo === undefined ? {} : { coalescesUpTo: job.coalescesUpTo }),
     ...(job.stoppedBy === undefined ? {} : { stoppedBy: job.stoppedBy }),
@@ -204,6 +206,7 @@ export function restoreJob(taken: JobSnapshot): JobRecord {
   job.publicationRound = taken.publicationRound ?? 0;
   job.workerRelease = taken.workerRelease ?? unnamedRelease;
   job.rollbacks = [...(taken.rollbacks ?? [])];
+  job.replans = taken.replans ?? 0;
   job.storage = taken.storage;
   job.coalescesUpTo = taken.coalescesUpTo;
   job.stoppedBy = taken.stoppedBy;

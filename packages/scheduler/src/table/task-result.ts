@@ -1,5 +1,5 @@
 /** The results and failures that attempts report, in the form in which they are logged. */
-import type { ErrorReport, Observed, StoredWarning } from "@fanfold/job";
+import type { ErrorReport, Observed, Plan, StoredWarning } from "@fanfold/job";
 import type { AttemptId } from "../attempt-id.js";
 
 /** One staged output file of one attempt. */
@@ -116,4 +116,20 @@ export interface FailedAttempt {
   readonly error: ErrorReport;
   /** Set for `fetchFailed`: the outputs that could not be fetched. */
   readonly missing?: readonly MapOutputRef[];
+  readonly replan?: Replan;
+}
+
+/** A worker's own plan for a job whose plan another build has made from other steps. See `replan-rules.ts`. */
+export interface Replan {
+  /** The digest of the plan that the attempt was given. */
+  readonly replaces: string;
+  readonly plan: Plan;
+  readonly writers: readonly BatchWriter[];
+}
+
+/** A step of `writeBatches`. */
+export interface BatchWriter {
+  readonly name: string;
+  /** Whether the steps before it are known to give the same rows if they run again. */
+  readonly isRepeatable: boolean;
 }

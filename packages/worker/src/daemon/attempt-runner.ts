@@ -11,6 +11,7 @@ import {
   type AttemptProgress,
   type AttemptReport,
   formatAttemptId,
+  type Replan,
   type TaskAssignment,
   type TaskResult,
 } from "@fanfold/scheduler";
@@ -263,7 +264,7 @@ export class AttemptRunner {
         void this.#finished(key, live, withWarning(message.result, live.warning));
         return;
       case "failed":
-        this.#failed(message.attempt, message.error);
+        this.#failed(message.attempt, message.error, message.replan);
         return;
       case "fetchFailed":
         this.#with.lines.addFailure(message.attempt, message.error);
@@ -286,14 +287,14 @@ export class AttemptRunner {
     this.#report(assignment, report ?? { type: "finished", attempt, inputsVersion, result });
   }
 
-  #failed(attempt: AttemptId, error: ErrorReport): void {
+  #failed(attempt: AttemptId, error: ErrorReport, replan?: Replan): void {
     const live = this.live.get(formatAttemptId(attempt));
     if (live === undefined) return;
     this.#with.lines.addFailure(attempt, error);
     void this.#files.remove(live.assignment);
     // A row that has crashed earlier processes of the attempt counts against the limit for deaths.
     const type = error.code === "EXECUTOR_EXITED" ? "exited" : "failed";
-    this.#report(live.assignment, { type, attempt, error });
+    this.#report(live.assignment, { type, attempt, error, ...(replan && { replan }) });
   }
 
   #overLimit(attempt: AttemptId, how: string): void {

@@ -76,7 +76,8 @@ export async function performInspection({ inspects }: InspectionOrder): Promise<
   // Give the job the variables that an executor has, which a copy of `process.env` would show.
   if (run !== undefined) useTempFolder(run.dir);
   const { forecast, IncrementalJob, observedJobOf } = await import("./incremental-code.js");
-  const observed = await observedJobOf(bundlePath, spec.name, spec.params as Uint8Array, spec.plan.digest);
+  const observed = await observedJobOf(bundlePath, spec.name, spec.params as Uint8Array);
+  observed.code.compiled.check(spec.plan.digest);
   if (run === undefined) {
     const stages = spec.plan.stages.map((stage) =>
       observed.stage(isPipelinePlan(spec.plan) ? stage : { kind: stage.kind }),

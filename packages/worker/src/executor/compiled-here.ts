@@ -1,5 +1,5 @@
 /** Caches the compiled form of the job that this process is running. */
-import { type Compiled, compile } from "@fanfold/dataflow";
+import { type Compiled, compileAccepted } from "@fanfold/dataflow";
 import type { AnyJob, AnyPipeline } from "@fanfold/job";
 
 /** One entry is enough, because the tasks of a job usually run consecutively. */
@@ -11,19 +11,13 @@ let latest:
  * Compiles a definition, unless that was done for the task before.
  *
  * @param params The parameters after schema validation, and in their original encoding.
- * @param digest The digest of the pipeline's plan, if it is known.
  * @throws `JOB_INVALID` if the plan is invalid
  */
 export function compiledHere(
   definition: AnyJob | AnyPipeline,
   params: { readonly resolved: unknown; readonly encoded: Uint8Array },
-  digest: string | undefined,
 ): Compiled {
-  if (
-    latest?.definition !== definition ||
-    Buffer.compare(latest.params, params.encoded) !== 0 ||
-    (digest !== undefined && latest.compiled.digest !== digest)
-  )
-    latest = { definition, params: params.encoded, compiled: compile(definition, params.resolved, digest) };
+  if (latest?.definition !== definition || Buffer.compare(latest.params, params.encoded) !== 0)
+    latest = { definition, params: params.encoded, compiled: compileAccepted(definition, params.resolved) };
   return latest.compiled;
 }

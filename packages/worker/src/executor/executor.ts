@@ -39,6 +39,7 @@ import { reportOf } from "./error-report.js";
 import { ExecutorCalls } from "./executor-calls.js";
 import { loadForJob, resolveParams } from "./load-job.js";
 import { outputPorts } from "./output-ports.js";
+import { checkAssignedPlan, PlanOutdated } from "./plan-here.js";
 import { afterTime, judged, withFileAdvice } from "./retry-advice.js";
 import { withShownRows } from "./shown-rows.js";
 import { type PartSegments, TaskFetch } from "./task-fetch.js";
@@ -236,7 +237,13 @@ export class Executor {
         this.#link.send({ type: "fetchFailed", attempt, error: error.report, missing: error.missing });
       } else {
         const report = judged(run.isLocal ? reportOf(error) : withFileAdvice(reportOf(error)), run.isLocal);
-        this.#link.send({ type: "failed", attempt, error: afterTime(report, clock.nowMs() - startedMs) });
+        const replan = error instanceof PlanOutdated && { replan: error.replan };
+        this.#link.send({
+          type: "failed",
+          attempt,
+          error: afterTime(report, clock.nowMs() - startedMs),
+          ...replan,
+        });
       }
     } finally {
       this.#running = undefined;
@@ -265,8 +272,8 @@ export class Executor {
     const parts = await this.#fetchAll(run, fetch, signal);
     try {
       const { pipeline } = assignment;
-      const code = compiledHere(loaded, { resolved: params, encoded }, pipeline?.digest);
-      code.check(pipeline?.digest);
+      const code = compiledHere(loaded, { resolved: params, encoded });
+      checkAssignedPlan(code, assignment, run.bundlePath);
       const compression = run.isLocal === true ? "ifLarge" : "auto";
       const inputs = {
         ...assignment,

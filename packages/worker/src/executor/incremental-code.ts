@@ -48,12 +48,8 @@ export async function incrementalJobOf(
   const { jobId } = assignment.attempt;
   const name = `${jobStartOf(assignment)} ${bundle} ${cacheDir}`;
   const encoded = params as Uint8Array;
-  const digest = assignment.pipeline?.digest;
-  const load = async (): Promise<ObservedJob> => {
-    const early = await takePreloaded(bundlePath, encoded);
-    const fits = early !== undefined && early.code.compiled.digest === digest;
-    return fits ? early : await observedJobOf(bundlePath, jobName, encoded, digest);
-  };
+  const load = async (): Promise<ObservedJob> =>
+    (await takePreloaded(bundlePath, encoded)) ?? (await observedJobOf(bundlePath, jobName, encoded));
   const out = assignment.pipeline?.jobOut ?? assignment.out;
   const job = jobs.get(name) ?? new IncrementalJob(await load(), { jobId, bundle, cacheDir, out });
   jobs.delete(name);
@@ -71,7 +67,6 @@ export function observedJobOf(
   bundlePath: string,
   jobName: string,
   encoded: Uint8Array,
-  digest?: string,
 ): Promise<ObservedJob> {
   loads += 1;
   useFilesOf(bundlePath);
@@ -81,7 +76,7 @@ export function observedJobOf(
   return ObservedJob.load(bundlePath, async () => {
     const definition = await loadDefinition(bundlePath, jobName, query);
     const params = await resolveParams(definition, decodeValue(encoded));
-    const compiled = compiledHere(definition, { resolved: params, encoded }, digest);
+    const compiled = compiledHere(definition, { resolved: params, encoded });
     return { definition, params, compiled, packages: packagesOf(bundlePath) };
   });
 }

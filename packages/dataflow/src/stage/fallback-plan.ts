@@ -1,23 +1,17 @@
 /** Plans a pipeline together with the stages that it falls back to, because coordinators cannot plan. */
-import type { Compiled } from "@fanfold/dataflow";
 import { FanfoldError, type Plan, type Stage } from "@fanfold/job";
 import { isPersisted, type PlanHints } from "@fanfold/planner";
+import type { Compiled } from "./compile.js";
 
-interface Circumstances {
-  /** The plan of a job that is resumed, which should keep its stages. */
-  readonly earlier: Plan | undefined;
-  readonly shufflesAll: boolean;
-}
-
-export function planWithFallback(
-  code: Compiled,
-  given: PlanHints,
-  { earlier, shufflesAll }: Circumstances,
-): Plan {
+/** @param earlier the plan of a job that is resumed, which should keep its stages */
+export function planWithFallback(code: Compiled, given: PlanHints, earlier?: Plan): Plan {
+  // A broadcast join runs while one record is processed, so skipping one bad match would skip all its matches.
+  const shufflesAll = given.skipsRecords === true && hasJoin(code);
   const hasFallenBack =
     earlier === undefined ? shufflesAll : earlier.hasFallenBack === true && !broadcasts(earlier);
   const hints: PlanHints = {
     ...given,
+    earlier: earlier?.stages,
     mayStoreForSort: earlier && storingLike(earlier),
     shufflesAll: hasFallenBack,
     recomputesAll: hasFallenBack && earlier !== undefined && unmarkedStores(earlier, code).length === 0,
@@ -59,6 +53,10 @@ function stagesIfFew(code: Compiled, hints: PlanHints): readonly Stage[] | undef
   }
 }
 
+export function hasJoin({ pipeline }: Compiled): boolean {
+  return pipeline!.steps.some(({ type }) => type === "join" || type === "joinOn");
+}
+
 function broadcasts({ stages }: Plan): boolean {
   return stages.some(({ steps }) => steps?.broadcasts?.length);
 }
@@ -69,7 +67,7 @@ function unmarkedStores({ stages }: Plan, { pipeline }: Compiled): readonly numb
   return exchanges.flatMap(({ of, isStored }) => (isStored && !isPersisted(pipeline!.steps[of]) ? of : []));
 }
 
-/** A resumed job must keep its stages, and releases up to 0.5.0 stored no rows for a sort's sample. */
+/** A resumed job keeps its stages, even if a changed function before a sort is no longer known to be stateless. */
 function storingLike({ stages }: Plan): (step: number) => boolean {
   const samples = stages.flatMap(({ kind, steps }) => (kind === "sample" && steps ? [steps] : []));
   const computed = samples.filter(
