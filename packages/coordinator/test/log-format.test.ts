@@ -22,8 +22,9 @@ import { randomOf, SimulatedDisk } from "./simulated-disk.js";
 const ballot = { round: 1, replica: "a" };
 const began: Command = { type: "reignBegan", atMs: 1, leader: "a", clusterId: "c1" };
 
-/** The facts of a build of format 2 that did not yet count the writes of a disk. */
-const factsOf2 = {
+const present = {
+  tableFormat,
+  writes: 0,
   owner: { replica: "a", cluster: null },
   incarnation: 0,
   voting: false,
@@ -39,7 +40,7 @@ function vote(index: number, command: Uint8Array): object {
   return { type: "accepted", index, slot: { ballot, entry } };
 }
 
-const recordsOf2: readonly (readonly object[])[] = [
+const firstTerm: readonly (readonly object[])[] = [
   [{ type: "incarnation", incarnation: 1, voting: true }],
   [{ type: "remembered", replica: "b", incarnation: 1 }],
   [{ type: "promised", ballot }],
@@ -54,7 +55,7 @@ interface Written {
 }
 
 /** A folder with one segment, as other builds write it. */
-async function folderOf({ magic = "FFPAXOS2", facts = factsOf2, records = recordsOf2 }: Written) {
+async function folderOf({ magic = "FFPAXOS3", facts = present, records = firstTerm }: Written) {
   const salt = 77;
   const header = Buffer.alloc(12, magic, "latin1");
   header.writeUInt32LE(salt, 8);
@@ -88,40 +89,7 @@ async function open(
   return { storage, stored };
 }
 
-describe("a log of format 2", () => {
-  it("is read, writes that it did not count included, and goes on in a segment of the present format", async () => {
-    const disk = await folderOf({});
-    const { storage, stored } = await open(disk);
-    expect(stored).toMatchObject({
-      incarnation: 1,
-      voting: true,
-      decidedIndex: 2,
-      promised: ballot,
-      writes: 0,
-    });
-    await new Promise<void>((done) =>
-      storage.append(
-        [
-          { type: "decided", index: 2 },
-          { type: "mark", writes: 1 },
-        ],
-        done,
-      ),
-    );
-    await storage.close();
-    const magics = [...disk.contents()].map(([name, bytes]) => [
-      name,
-      Buffer.from(bytes).toString("latin1", 0, 8),
-    ]);
-    expect(magics.sort()).toEqual([
-      [segmentName(1), "FFPAXOS2"],
-      [segmentName(7), "FFPAXOS3"],
-    ]);
-    const again = await open(disk);
-    expect(again.stored).toEqual({ ...stored, writes: 1 });
-    await again.storage.close();
-  });
-
+describe("a stored log", () => {
   it("gives a replica whose every message has the shape of one", async () => {
     const { stored } = await open(await folderOf({}));
     const isMessage = messageShape({ isCommand: () => true, isResult: () => true, isState: () => true });
@@ -150,7 +118,7 @@ describe("a log of an older table format", () => {
     { type: "snapshot", snapshot },
   ])("keeps it, also in new segments, until a record of type $type", async (converting) => {
     const older = tableFormat - 1;
-    const disk = await folderOf({ magic: "FFPAXOS3", facts: { ...factsOf2, tableFormat: older, writes: 0 } });
+    const disk = await folderOf({ facts: { ...present, tableFormat: older } });
     const store = async (record: DurableRecord, segmentBytesMax?: number): Promise<void> => {
       const { storage } = await open(disk, segmentBytesMax);
       await new Promise<void>((done) => storage.append([record], done));
@@ -165,28 +133,27 @@ describe("a log of an older table format", () => {
 });
 
 describe("a folder that this build cannot read", () => {
-  const present = { ...factsOf2, tableFormat, writes: 0 };
   const foreign = encodePlain({ type: "jobCloned", jobId: "j1", atMs: 1 });
   const grown = encodePlain({ ...began, zone: "north" });
   it.each<[string, Written, string]>([
     [
       "of an older log format",
-      { magic: "FFPAXOS1" },
-      "the replica's log has format 1, and this build reads formats 2 and 3",
+      { magic: "FFPAXOS2" },
+      "the replica's log has format 2, and this build reads format 3",
     ],
     [
       "of a newer log format",
       { magic: "FFPAXOS4" },
-      "the replica's log has format 4, and this build reads formats 2 and 3",
+      "the replica's log has format 4, and this build reads format 3",
     ],
     [
       "of another table format",
-      { magic: "FFPAXOS3", facts: { ...present, tableFormat: tableFormat + 1 } },
+      { facts: { ...present, tableFormat: tableFormat + 1 } },
       `the job table has format ${tableFormat + 1}, and this build reads formats ${tableFormatsRead.join(" and ")}`,
     ],
     [
       "without a fact that its format has",
-      { magic: "FFPAXOS3", facts: { ...factsOf2, tableFormat } },
+      { facts: { ...present, writes: undefined } },
       '"writes" is unknown to this build',
     ],
     [

@@ -1,10 +1,9 @@
 /** Schedules that append without `--period`, on the leader's service and a real job table. */
 import { encodeValue } from "@fanfold/records";
-import type { JobSpec, SpecOptions } from "@fanfold/scheduler";
+import { type JobSpec, type SpecOptions, upgradeScheduleSpec } from "@fanfold/scheduler";
 import { describe, expect, it } from "vitest";
 import { DueTimes } from "../src/schedules/due-times.js";
 import { overwriteBetweenRuns } from "../src/schedules/newer-results.js";
-import { onceOf } from "../src/schedules/run-keys.js";
 import { Cluster, hourMs, specOf } from "./scheduled-cluster.js";
 
 const keyed: Partial<SpecOptions> = { mode: "append", once: { name: "job", key: "", knownBy: "folder" } };
@@ -192,10 +191,11 @@ describe("the spec of an earlier release", () => {
     { name: "table", writer: table },
   ];
   const stored = specOf("load", ["adds"], { mode: "append", tables } as Partial<SpecOptions>);
-  const stages = [{ ...stored.plan.stages[0]!, steps: { outputs: ["files", "table"] } }];
+  const stages = [{ ...stored.plan.stages[0]!, steps: { outputs: ["files", "table"], exchanges: [] } }];
   const spec = { ...stored, plan: { stages } } as unknown as JobSpec;
 
   it("gets keys unless it has a sink or is a load", () => {
+    const onceOf = (given: JobSpec) => upgradeScheduleSpec(given).options.once;
     expect(onceOf(spec)).toMatchObject({ knownBy: "folder", folders: ["files"] });
     expect(onceOf({ ...spec, sinks: ["rows"] })).toBeUndefined();
     const loading = { name: "load", reload: [] };

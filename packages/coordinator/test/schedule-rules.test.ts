@@ -45,6 +45,7 @@ describe("a day", () => {
   it.each([
     ["Europe/Berlin", "2027-03-28", "2027-03-27T23:00Z"],
     ["Europe/Berlin", "2027-03-29", "2027-03-28T22:00Z"],
+    ["PST", "2027-01-01", "2027-01-01T08:00Z"],
     ["Asia/Kathmandu", "2027-01-01", "2026-12-31T18:15Z"],
     ["Pacific/Kiritimati", "2027-01-01", "2026-12-31T10:00Z"],
     // The clocks skip midnight, and on another day they repeat it.

@@ -10,6 +10,7 @@ import {
   type ScheduleSummary,
   type SpecOptions,
   type TableEvent,
+  upgradeScheduleSpec,
 } from "@fanfold/scheduler";
 import { expect } from "vitest";
 import { ScheduleService, type ScheduleServiceDependencies } from "../src/schedules/schedule-service.js";
@@ -109,7 +110,11 @@ export class Cluster {
         name,
         ...timing,
         policy,
-        spec: { ...specOf(name, effects, options), out, ...(params !== undefined && { params }) },
+        spec: upgradeScheduleSpec({
+          ...specOf(name, effects, options),
+          out,
+          ...(params !== undefined && { params }),
+        }),
       },
       ann,
     );

@@ -74,8 +74,6 @@ export interface StepExchange {
   readonly side?: number;
   /** Only in stored plans. Nothing reads such an exchange, so it stays empty. */
   readonly isKeys?: true;
-  /** Only in plans that 0.4.0 stored, for its hash join. It is ignored. */
-  readonly isUnsorted?: true;
   /** Set if the rows go only to the first partitions, because their reader has this `tasksMax`. */
   readonly tasksMax?: number;
   /** Set if the exchange stores the rows in their order, for later stages with `isStored`. */
@@ -88,8 +86,6 @@ export interface StageSteps {
   readonly head: number;
   /** Set if the rows of `head` were stored by an earlier stage, and are read from there. */
   readonly isStored?: true;
-  /** Only in plans that 0.4.0 stored, for its hash join. It is ignored. */
-  readonly isHashed?: true;
   readonly exchanges: readonly StepExchange[];
   /** The names of the pipeline outputs that the stage writes. */
   readonly outputs: readonly string[];
@@ -191,7 +187,7 @@ export interface Stage {
    * if that one ends the loop or is skipped itself.
    */
   readonly unless?: number;
-  /** The stage's round in its innermost loop, from 1. Plans of 0.2.0 have it only in the name. */
+  /** The stage's round in its innermost loop, from 1. */
   readonly round?: number;
 }
 
@@ -233,7 +229,7 @@ export function isPipelinePlan({ digest }: Plan): boolean {
 /** The maximum number of stages: enough for most loops, and few enough to scan at every event. */
 export const stagesMax = 1_000;
 
-/** The most splits that a sample is taken from. Plans before 0.10.0 have 8. */
+/** The most splits that a sample is taken from. */
 export const sampleTasksMax = 32_768;
 const sampleTasksMin = 8;
 /**
@@ -357,7 +353,7 @@ function firstPartitionOf(exchanges: readonly Exchange[], exchange: number, part
   return exchanges.slice(0, exchange).reduce((sum, each) => sum + partitionsOf(each, partitions), 0);
 }
 
-/** The error of a job with a stage that reads a skipped round of a loop. The planner refuses such plans, but 0.2.0 stored them. */
+/** The error of a job with a stage that reads a skipped round of a loop. Such a plan is refused at its submission, but a stored one is not judged again. */
 export function skippedSourceError({ name }: Stage): ErrorReport {
   const message = `A step needs the result of "${name}", but its loop ended before that round. Use the result of repeat() instead.`;
   return { code: "JOB_INVALID", message };

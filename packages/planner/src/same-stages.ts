@@ -82,7 +82,7 @@ function stageText(
     rest,
     hashes[steps.head],
     steps.isStored,
-    steps.exchanges.map(({ isUnsorted: _isUnsorted, ...exchange }) => ({
+    steps.exchanges.map((exchange) => ({
       ...exchange,
       of: hashes[exchange.of],
       by: hashes[exchange.by ?? -1],

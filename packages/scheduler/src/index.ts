@@ -120,7 +120,7 @@ export { stageLabel } from "./table/stage-table.js";
 export type { JobStorage, StorageView } from "./table/storage-view.js";
 export { successorTable } from "./table/successor-table.js";
 export type { TableEvent } from "./table/table-event.js";
-export { type TableSnapshot, tableFormat, tableFormatsRead } from "./table/table-snapshot.js";
+export { type TableSnapshot, tableFormat } from "./table/table-snapshot.js";
 export type {
   BatchWriter,
   FailedAttempt,
@@ -134,6 +134,12 @@ export type {
   TaskResult,
 } from "./table/task-result.js";
 export { segmentLayoutMark } from "./table/task-result.js";
+export {
+  type StoredCommand,
+  tableFormatsRead,
+  upgradeCommand,
+  upgradeScheduleSpec,
+} from "./table/upgrade-table.js";
 export {
   assertResumable,
   assertRetriable,

@@ -192,9 +192,9 @@ describe("the error of a task", () => {
   });
 
   it.each([
-    [{ comparesErrors: true }, "boom", "dataOrCode", "each time with the same error"],
-    [{ comparesErrors: true }, "bang", "machine", "each time on worker w1"],
-    [{}, "boom", "machine", "each time on worker w1"],
+    [{}, "boom", "dataOrCode", "each time with the same error"],
+    [{}, "bang", "machine", "each time on worker w1"],
+    [{ ignoresRepeats: true }, "boom", "machine", "each time on worker w1"],
   ])(
     "at no known record, logged with %j, has after boom and %s the cause %s",
     (flag, second, cause, text) => {

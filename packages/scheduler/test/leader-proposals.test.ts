@@ -128,15 +128,15 @@ describe("the leader proposes", () => {
   it("requests with their user and their due run, and answers each that waits", () => {
     const given = spec(1, 0, { options: { mode: "append" } });
     const driver = withJob(clusterOf(0, 1, manual), given);
-    const run = { revision: "r", nextMs: 5 };
+    const run = { revision: "r", kind: "next", nextMs: 5 } as const;
     driver.send({ type: "pause", requestId: "first", jobId, by: "ann" });
     for (const type of ["pause", "resume"] as const) control(driver, type);
     driver.send({ type: "submit", requestId: "run", jobId, spec: given, run });
     const commands = [
       { type: "jobPaused", by: "ann" },
       { type: "jobPaused" },
-      { type: "jobResumed", sharesOutput: true },
-      { type: "jobSubmitted", spec: given, run, sharesOutput: true },
+      { type: "jobResumed" },
+      { type: "jobSubmitted", spec: given, run },
     ];
     expect(driver.proposals).toStrictEqual(commands.map((each) => ({ ...each, jobId, atMs: 1_000 })));
     decideAll(driver);

@@ -116,8 +116,6 @@ it.each<[Partial<Stage>, number, number[]]>([
   [{ name: "read" }, 0, [0]],
   [{ name: "read" }, 1, []],
   [{ name: "read", round: 1 }, 1, [0]],
-  [{ name: "read#12" }, 1, [0]],
-  [{ name: "#1 read" }, 1, []],
 ])("a stage with %j and keepMs %i is dropped two stages later: %j", (more, keepMs, dropped) => {
   const table = planned(
     { ...withStage(specOf(looping(1)), 0, more), options: { ...spec(1, 1).options, keepMs } },

@@ -212,7 +212,7 @@ describe("a move to another release", () => {
 
   it("recomputes the map outputs, and keeps the finished files", () => {
     const table = halfDone();
-    expect(table.apply(move(11))).toEqual([]);
+    expect(table.apply(move(0))).toEqual([]);
     expect(theJob(after(table, move(12))).stages).toMatchObject([
       { done: 0, isDropped: false },
       { done: 1, isDropped: false },
@@ -222,7 +222,7 @@ describe("a move to another release", () => {
   it("restarts nothing before the plan or during the commit", () => {
     const tables = [submitted(base), after(tableOf(0, 0), ...decision())];
     expect(tables.map((table) => [table.apply(move(12)), theJob(table).workerRelease])).toEqual([
-      [[], 11],
+      [[], 0],
       [[], 12],
     ]);
   });
@@ -264,7 +264,7 @@ describe("a failed job whose output a later job has written", () => {
     more: Partial<JobSpec>,
     options: Partial<SpecOptions>,
     commands: Command[] = [],
-    flag: object = { supersedes: true },
+    flag: object = {},
   ) {
     const given = spec(0, 0, { out: "/out", options: { keepMs: 1, ...options } });
     const table = after(planned({ ...given, ...more }, 0, 0), ...commands, { ...failure, isResumable: true });
@@ -288,6 +288,9 @@ describe("a failed job whose output a later job has written", () => {
   });
 
   it("is left alone if it has kept nothing, and in the log of an earlier release", () => {
-    expect([superseded(run, { keepMs: 0 }), superseded(run, {}, [], {})]).toEqual([[false], [true]]);
+    expect([superseded(run, { keepMs: 0 }), superseded(run, {}, [], { sparesKeptJobs: true })]).toEqual([
+      [false],
+      [true],
+    ]);
   });
 });

@@ -105,18 +105,22 @@ it.each<[string, number, (driver: Driver) => unknown]>([
   ["its worker drains but still runs its task", 0, (driver) => drain(driver, "old")],
   ["it is paused", 0, (driver) => [control(driver, "pause"), driver.kill("old")]],
   ["the new worker is unwell", 0, (driver) => [beat(driver, "new", hanging), driver.kill("old")]],
-  ["its worker has yet to find the new leader", 0, (driver) => [driver.changeLeader(), driver.join("new")]],
+  [
+    "its worker has yet to find the new leader",
+    0,
+    (driver) => [driver.changeLeader(), driver.join("new", 1, next)],
+  ],
   [
     "only a new worker has its resources",
     1,
-    (driver) => [driver.join("plain", 1, { has: {} }), driver.kill("old")],
+    (driver) => [driver.join("plain", 1, { ...old, has: {} }), driver.kill("old")],
   ],
-  ["one of the old workers has its resources", 0, (driver) => driver.join("plain", 1, { has: {} })],
+  ["one of the old workers has its resources", 0, (driver) => driver.join("plain", 1, { ...old, has: {} })],
   [
     "no worker has its resources",
     0,
     (driver) => [
-      driver.join("a", 1, { has: {} }),
+      driver.join("a", 1, { ...old, has: {} }),
       driver.join("b", 1, { ...next, has: {} }),
       driver.kill("old"),
       driver.kill("new"),
@@ -131,7 +135,8 @@ it.each<[string, number, (driver: Driver) => unknown]>([
 });
 
 it("a job moves back after 30 seconds without its workers, but never because they hang", () => {
-  const driver = clusterOf(1);
+  const driver = new Driver();
+  driver.join("old", 1, old);
   driver.join("new", 1, next);
   driver.submit({ ...spec(1, 1), ...old });
   const releaseAfter = (ms: number) => {

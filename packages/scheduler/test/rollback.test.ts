@@ -2,34 +2,24 @@ import type { Plan, Stage, StageRead } from "@fanfold/job";
 import { describe, expect, it } from "vitest";
 import { seeds } from "../../../test/sweeps.js";
 import {
-  type Command,
   describeJob,
   formatAttemptId,
   JobTable,
   stepAfterFailure,
   type TaskAssignment,
+  upgradeCommand,
 } from "../src/index.js";
-import { withWrittenRows } from "../src/table/rollback-rules.js";
 import { Driver } from "./driver.js";
 import { digest, from, joining, reader, specOf } from "./plans.js";
 import { randomFrom } from "./random.js";
 import { spec, stepsOf, withStage } from "./specs.js";
-import {
-  type Finish,
-  finished,
-  jobId,
-  outcome,
-  planned,
-  tableOf,
-  theJob,
-  warningsOf,
-} from "./table-commands.js";
+import { type Finish, finished, jobId, planned, tableOf, theJob, warningsOf } from "./table-commands.js";
 
-/** Logs a result as this version does, with the current version of its inputs. */
+/** Logs a result with the current version of its inputs. */
 function finish(table: JobTable, stage: number, task: number, more: Finish = {}) {
   const job = theJob(table);
   const command = finished(stage, task, { inputsVersion: job.inputsVersionOf(job.stages[stage]!), ...more });
-  return table.apply({ ...command, mayRollBack: true } as Command);
+  return table.apply(command);
 }
 
 function loseMap(table: JobTable): void {
@@ -90,7 +80,7 @@ describe("a lost output that is recomputed with other rows", () => {
 
   it("fails the job if an earlier release has not recorded the counters of a reader", () => {
     const table = tableOf(1, 2);
-    for (const stage of [0, 1]) table.apply(finished(stage, 0));
+    for (const stage of [0, 1]) table.apply(upgradeCommand(finished(stage, 0)));
     changeMap(table);
     expect(theJob(table).error?.message).toContain("an earlier version");
   });
@@ -154,11 +144,6 @@ describe("a rollback", () => {
     expect(stepAfterFailure(summary)).toBe(
       "check the rows that it has written, and run it again: fanfold retry job-1",
     );
-    for (const error of [
-      { ...outcome, details: { reason: "notDeterministic" } },
-      { ...outcome, message: summary.error!.message },
-    ])
-      expect(withWrittenRows(error)).toEqual(error);
   });
 });
 

@@ -56,7 +56,7 @@ function runOf(id: string, revision?: string, name = "n"): Command {
     jobId: id,
     atMs: 3,
     spec: given,
-    ...(revision && { run: { revision, nextMs: 900 } }),
+    ...(revision && { run: { revision, kind: "unrecorded", nextMs: 900 } }),
   };
 }
 

@@ -33,7 +33,7 @@ function scheduled(more: Parameters<typeof change>[1] = {}): JobTable {
 /** Returns the submission with which a leader starts the run that is due. */
 function dueRun(table: JobTable, jobId: string): Command {
   const { name, revision, nextMs } = table.schedules.get("n")!;
-  const run = { revision, nextMs: nextMs! + 60_000 };
+  const run = { revision, kind: "next", nextMs: nextMs! + 60_000 } as const;
   return {
     type: "jobSubmitted",
     jobId,
@@ -142,7 +142,7 @@ describe("a schedule that follows another", () => {
       jobId,
       atMs: 1,
       spec: { ...nightly, schedule: { name: "next", dueMs: next().nextMs! } },
-      run: { revision: next().revision, nextMs: null },
+      run: { revision: next().revision, kind: "next", nextMs: null },
     });
     expect([run(1, true), run(2)]).toEqual([null, 2]);
     const stale = proposal("stale");

@@ -11,6 +11,7 @@ const plan: Plan = {
   stages: looping(3).stages.map((stage) => ({
     ...stage,
     name: stage.id === 0 ? "words" : stage.id === 7 ? "last" : `loop/x#${Math.ceil(stage.id / 2)}`,
+    ...(stage.id % 7 > 0 && { round: Math.ceil(stage.id / 2) }),
     steps: { head: stage.id, exchanges: [], outputs: [], values: [] },
   })),
 };

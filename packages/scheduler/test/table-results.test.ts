@@ -1,6 +1,15 @@
 import { describe, expect, it } from "vitest";
 import { type Command, describeJob, type JobTable, type TableEvent, type TaskResult } from "../src/index.js";
-import { failed, finished, jobId, tableOf, theJob, typesOf, unfetched } from "./table-commands.js";
+import {
+  type CommandOf,
+  failed,
+  finished,
+  jobId,
+  tableOf,
+  theJob,
+  typesOf,
+  unfetched,
+} from "./table-commands.js";
 
 describe("winning", () => {
   it("lets the first logged attempt of a task win, and no other", () => {
@@ -319,7 +328,8 @@ describe("losing outputs", () => {
 describe("a map that gives other data when it is run again", () => {
   function remade(table: JobTable, digest: string): TableEvent[] {
     table.apply({ type: "outputsLost", jobId, stage: 0, tasks: [0], workerId: "w1", atMs: 30 });
-    return table.apply(finished(0, 0, { attempt: 2, workerId: "w2", digest }));
+    const command = finished(0, 0, { attempt: 2, workerId: "w2", digest });
+    return table.apply({ ...(command as CommandOf<"tasksFinished">), cannotRollBack: true });
   }
 
   it("fails the job in a log of 0.6.0, if a reduce task has finished with the first data", () => {

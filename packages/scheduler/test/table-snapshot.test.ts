@@ -1,12 +1,5 @@
 import { describe, expect, it } from "vitest";
-import {
-  type Command,
-  type JobState,
-  JobTable,
-  successorTable,
-  type TableSnapshot,
-  tableFormat,
-} from "../src/index.js";
+import { type Command, type JobState, JobTable, successorTable, type TableSnapshot } from "../src/index.js";
 import { plainBytes } from "../src/table/plain-checksum.js";
 import { splits } from "./driver.js";
 import { spec } from "./specs.js";
@@ -31,23 +24,6 @@ const term = (clusterId: string): Command => ({ type: "reignBegan", atMs: 1, lea
 const restored = (table: JobTable): JobTable => JobTable.fromSnapshot(structuredClone(table.toSnapshot()));
 
 describe("a snapshot", () => {
-  it("has no field of a later format while its feature is unused", () => {
-    expect(new JobTable().toSnapshot()).toStrictEqual({
-      version: tableFormat,
-      clusterId: null,
-      fleet: [],
-      finished: [],
-      jobs: [],
-    });
-    const [job] = restored(tableOf(1, 0)).toSnapshot().jobs;
-    expect(Object.keys(job!).sort().join(" ")).toBe(
-      "committedMs counters error finishedMs id isPlanned key manifest participants partitions plannedMs preparedMs skips spec splits stages state submittedMs workers",
-    );
-    expect(Object.keys(job!.stages[0]!).sort().join(" ")).toBe(
-      "backupsWon boundaries columns done failedAttempts failures fetchFailures fetchRounds finishedMs inputsVersion keySamples lostAttempts metrics remade startedMs tasks won",
-    );
-  });
-
   it("restores every field of a job, a stage and a task", () => {
     const table = after(
       new JobTable(),
@@ -70,6 +46,7 @@ describe("a snapshot", () => {
       publicationRound: 2,
       workerRelease: 12,
       rollbacks: [0],
+      replans: 1,
       stoppedBy: "ann",
       resumedMs: 5,
       lastLines: Uint8Array.of(2),

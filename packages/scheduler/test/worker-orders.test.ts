@@ -100,7 +100,7 @@ describe("an assignment", () => {
   it("says whether a pipeline can fall back", () => {
     const { stages } = plain.plan;
     const pipelineOf = (more = {}) => orderOf(planned(specOf({ digest, stages, ...more }), 3, 0), 0).pipeline;
-    const usual = { stage: stages[0], tasks: 3, digest };
+    const usual = { stage: stages[0], tasks: 3, digest, planning: {} };
     expect([pipelineOf(), pipelineOf({ fallback: stages })]).toEqual([
       usual,
       { ...usual, canFallBack: true },

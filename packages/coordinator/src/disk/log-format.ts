@@ -1,6 +1,5 @@
 /**
- * Checks the formats of a stored log. It fills in the fields that older formats lack, and rejects unknown
- * formats before the folder is changed.
+ * Checks the formats of a stored log. It rejects unknown formats before the folder is changed.
  *
  * Two version numbers cover a replica's folder. The *log format* is the layout of segments, records and
  * snapshot files, and is stored in the eighth byte of every segment. The *table format* defines the commands
@@ -8,13 +7,10 @@
  * and have no format.
  */
 import { FanfoldError, isMapObject } from "@fanfold/job";
-import { tableFormat, tableFormatsRead } from "@fanfold/scheduler";
+import { tableFormatsRead } from "@fanfold/scheduler";
 import type { LogOwner, ReplicaFacts, StoredRecord } from "./stored-record.js";
 
-/** The format that is written. */
 export const logFormat = 3;
-/** The formats that can be read. Format 2 lacks the table format and the count of writes. */
-export const logFormatsRead: readonly number[] = [2, logFormat];
 
 const magicStart = "FFPAXOS";
 
@@ -65,41 +61,35 @@ const recordTypes: { readonly [K in RecordType]: true } = {
 };
 
 /**
- * Validates the records of one frame, and upgrades them to the current format.
+ * Validates the records of one frame.
  *
  * @throws `FORMAT_UNSUPPORTED` for an unknown kind of record or invalid `ReplicaFacts`. Skipping one could
  *   lose a promise that the replica has made.
  */
-export function knownRecords(file: string, format: number, group: unknown): StoredRecord[] {
+export function knownRecords(file: string, group: unknown): StoredRecord[] {
   if (!Array.isArray(group)) throw unknownRecord(file, "a frame without records");
   return group.map((record: unknown): StoredRecord => {
     const type = typeof record === "object" && record !== null && "type" in record ? record.type : undefined;
     if (typeof type !== "string" || !Object.hasOwn(recordTypes, type))
       throw unknownRecord(file, `a record of type "${String(type).slice(0, 40)}"`);
     const known = record as StoredRecord;
-    return known.type === "checkpoint" ? { ...known, facts: factsOf(file, format, known.facts) } : known;
+    if (known.type === "checkpoint") checkFacts(file, known.facts);
+    return known;
   });
 }
 
-/**
- * Returns the replica's stored metadata (`ReplicaFacts`), with defaults for the fields that an older format
- * lacks.
- */
-function factsOf(file: string, format: number, stored: Partial<ReplicaFacts>): ReplicaFacts {
-  const told: Partial<ReplicaFacts> = format < logFormat ? { tableFormat, writes: 0, ...stored } : stored;
-  const missing = Object.entries(factChecks).find(([name, isSound]) => {
-    return !isSound(told[name as keyof ReplicaFacts]);
-  });
+function checkFacts(file: string, facts: ReplicaFacts): void {
+  const missing = Object.entries(factChecks).find(
+    ([name, isSound]) => !isSound(facts[name as keyof ReplicaFacts]),
+  );
   if (missing !== undefined)
     throw unknownRecord(file, `a first record whose "${missing[0]}" is unknown to this build`);
-  const facts = told as ReplicaFacts;
   if (!tableFormatsRead.includes(facts.tableFormat))
     throw formatUnsupported(file, "the job table", { has: facts.tableFormat, reads: tableFormatsRead });
-  return facts;
 }
 
 function unknownRecord(file: string, what: string): FanfoldError {
-  return formatUnsupported(file, "the replica's log", { has: what, reads: logFormatsRead });
+  return formatUnsupported(file, "the replica's log", { has: what, reads: [logFormat] });
 }
 
 const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;

@@ -8,7 +8,7 @@
  */
 import { FanfoldError } from "@fanfold/job";
 import { tableFormat } from "@fanfold/scheduler";
-import { formatUnsupported, knownRecords, logFormatOf, logFormatsRead, logMagic } from "./log-format.js";
+import { formatUnsupported, knownRecords, logFormat, logFormatOf, logMagic } from "./log-format.js";
 import { encodeFrame, frameAt, hasLaterFrame } from "./log-frame.js";
 import { decodeStored, encodeStored, type ReplicaFacts, type StoredRecord } from "./stored-record.js";
 
@@ -16,7 +16,6 @@ const segmentHeaderBytes: number = logMagic.length + 4;
 
 export interface Segment {
   readonly name: string;
-  readonly format: number;
   /** The table format of its commands. `facts` has the current format instead, in which the log continues. */
   readonly tableFormat: number;
   /** Sequence number of the first frame. */
@@ -67,8 +66,8 @@ export function readSegment(name: string, first: number, bytes: Buffer): Segment
   if (bytes.length < segmentHeaderBytes || format === undefined) {
     throw logDamage(name, 0, "this is not the start of a log file");
   }
-  if (!logFormatsRead.includes(format))
-    throw formatUnsupported(name, "the replica's log", { has: format, reads: logFormatsRead });
+  if (format !== logFormat)
+    throw formatUnsupported(name, "the replica's log", { has: format, reads: [logFormat] });
   const salt = bytes.readUInt32LE(logMagic.length);
   const records: StoredRecord[] = [];
   let isSealed = false;
@@ -79,7 +78,7 @@ export function readSegment(name: string, first: number, bytes: Buffer): Segment
     if (frame === undefined) break;
     if (frame.sequence !== next) throw logDamage(name, end, `entry ${next} is missing`);
     if (frame.payload.length === 0) break;
-    const group = knownRecords(name, format, decodeFrame(name, frame.payload));
+    const group = knownRecords(name, decodeFrame(name, frame.payload));
     isSealed = group[0]?.type === "sealed";
     if (isSealed) break;
     for (const record of group) records.push(record);
@@ -95,7 +94,7 @@ export function readSegment(name: string, first: number, bytes: Buffer): Segment
     throw logDamage(name, segmentHeaderBytes, "the first entry is unreadable");
   const facts = { ...checkpoint.facts, tableFormat };
   const stored = checkpoint.facts.tableFormat;
-  return { name, format, tableFormat: stored, first, salt, facts, records, end, next, isSealed };
+  return { name, tableFormat: stored, first, salt, facts, records, end, next, isSealed };
 }
 
 /**
@@ -106,7 +105,7 @@ function decodeFrame(name: string, payload: Uint8Array): unknown {
     return decodeStored(payload);
   } catch (cause) {
     const has = `values that Node ${process.versions.node} cannot read (${(cause as Error).message})`;
-    throw formatUnsupported(name, "the replica's log", { has, reads: logFormatsRead });
+    throw formatUnsupported(name, "the replica's log", { has, reads: [logFormat] });
   }
 }
 

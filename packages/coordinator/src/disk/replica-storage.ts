@@ -147,7 +147,7 @@ export class ReplicaStorage implements PaxosStorage {
     const settings = { segmentBytesMax: options.segmentBytesMax ?? segmentBytesMaxDefault, random };
     const facts = found?.facts ?? noFacts(options.replica);
     const log = found
-      ? await SegmentedLog.resume(files, settings, found.segments, facts)
+      ? await SegmentedLog.resume(files, settings, found.segments)
       : await SegmentedLog.create(files, settings, facts);
     for (const name of found?.leftovers ?? []) await files.remove(name);
     // The checkpoint of a new log is frame 1.

@@ -10,7 +10,6 @@
  */
 import { tableFormat } from "@fanfold/scheduler";
 import { createWhole, type LogFile, type LogFiles } from "./log-files.js";
-import { logFormat } from "./log-format.js";
 import { encodeMark, encodeNewSegment, encodeRecords, type Segment, segmentName } from "./log-segment.js";
 import { highestSlotOf, type ReplicaFacts, type StoredRecord } from "./stored-record.js";
 
@@ -69,14 +68,12 @@ export class SegmentedLog {
 
   /**
    * Continues the log after the last frame of `segments`, which are oldest first. It syncs what was read,
-   * because that may have been only in the page cache, and the replica is about to rely on it. After a
-   * segment in an older log format, it starts a new one.
+   * because that may have been only in the page cache, and the replica is about to rely on it.
    */
   static async resume(
     files: LogFiles,
     options: SegmentedLogOptions,
     segments: readonly Segment[],
-    facts: ReplicaFacts,
   ): Promise<SegmentedLog> {
     const last = segments.at(-1)!;
     const file = await files.open(last.name);
@@ -96,7 +93,6 @@ export class SegmentedLog {
       .slice(0, -1)
       .map((segment) => ({ first: segment.first, highestSlot: highestSlotIn(segment.records) }));
     const log = new SegmentedLog(files, options, { closed, active, sequence: last.next });
-    if (last.format !== logFormat) await log.#beginSegment(facts);
     await log.mark();
     return log;
   }

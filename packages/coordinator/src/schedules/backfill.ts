@@ -6,7 +6,7 @@ import { dueTimesOf } from "./due-calendar.js";
 import { type DueTimes, dayMs } from "./due-times.js";
 import { laterThanBackfill, needsConfirmation, overwriteBetweenRuns, usesDueTime } from "./newer-results.js";
 import { Periods } from "./periods.js";
-import { doublingOf, isFinal, onceOf, recordedAs } from "./run-keys.js";
+import { doublingOf, isFinal, recordedAs } from "./run-keys.js";
 
 const usage = (message: string): FanfoldError => new FanfoldError("USAGE", message);
 
@@ -37,7 +37,7 @@ export function backfillTimes(
       throw usage(
         `${has}, from runs without keys. To add such rows again, submit the job without a schedule.`,
       );
-    const effect = onceOf(spec)
+    const effect = spec.options.once
       ? ", and only an output that lacks their keys would take rows"
       : appends(spec)
         ? ", so it would add their rows again"

@@ -19,19 +19,15 @@ const sample = { fromMs: Date.UTC(2001, 0, 1), count: 12 } as const;
 export class DueTimes {
   readonly periods: Periods | undefined;
   readonly #cron: Cron;
-  readonly #days: Intl.DateTimeFormat;
+  readonly #timeZone: string;
   #implied: { readonly periods: Periods | undefined } | undefined;
 
   /** @throws `USAGE` for an invalid expression or time zone */
   constructor({ cron, timeZone }: { readonly cron: string; readonly timeZone: string }, period?: PeriodUnit) {
     this.periods = period && new Periods(period, this);
     try {
-      this.#days = new Intl.DateTimeFormat("en", {
-        timeZone,
-        year: "numeric",
-        month: "2-digit",
-        day: "2-digit",
-      });
+      // Like the cron library, `Intl` also knows names such as PST, which Temporal refuses.
+      this.#timeZone = new Intl.DateTimeFormat("en", { timeZone }).resolvedOptions().timeZone;
     } catch {
       const message = `${JSON.stringify(timeZone)} is not a time zone. Use a name such as Europe/Berlin or UTC.`;
       throw new FanfoldError("USAGE", message);
@@ -117,19 +113,13 @@ export class DueTimes {
 
   /** Returns the date of a time in this zone, such as `2027-03-01`. */
   dayOf(ms: number): string {
-    const [month, day, year] = this.#days.format(ms).split("/");
-    return `${year}-${month}-${day}`;
+    const instant = Temporal.Instant.fromEpochMilliseconds(Math.floor(ms));
+    return instant.toZonedDateTimeISO(this.#timeZone).toPlainDate().toString();
   }
 
-  /** Returns the first millisecond of a date in this zone. It bisects, because a change of the clocks may skip midnight. */
+  /** Returns the first millisecond of a date in this zone. A change of the clocks may skip midnight. */
   startOf(day: string): number {
-    let [low, high] = [Date.parse(day) - dayMs, Date.parse(day) + dayMs];
-    while (low < high) {
-      const middle = Math.floor((low + high) / 2);
-      if (this.dayOf(middle) >= day) high = middle;
-      else low = middle + 1;
-    }
-    return low;
+    return Temporal.PlainDate.from(day).toZonedDateTime(this.#timeZone).epochMilliseconds;
   }
 
   /** Like `next`. @throws `USAGE` if there is none */

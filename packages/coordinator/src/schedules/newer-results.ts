@@ -38,7 +38,7 @@ export function overwriteBetweenRuns(spec: JobSpec): string | undefined {
   return overwriteByKey(spec);
 }
 
-/** Only the schedules of 0.10.0 and later have `dependsOnOrder`. */
+/** A job without a schedule has no `dependsOnOrder`, so its tables count too. */
 function overwriteByKey({ options: { dependsOnOrder, tables = [] } }: JobSpec): string | undefined {
   const upserts = tables.flatMap(({ writer }) => ("table" in writer && writer.table?.upsert) || []);
   return dependsOnOrder || upserts.some(({ newer }) => newer === undefined)
@@ -126,7 +126,7 @@ function laterDueMs(schedule: Schedule, dueMs: number, nowMs: number): number | 
 export interface Rerun {
   readonly verb: "retry" | "resume";
   readonly spec: JobSpec;
-  /** The job that runs again. Clients before 0.11.0 do not name it in a retry. */
+  /** The job that runs again, if the request names it. */
   readonly jobId: string | undefined;
 }
 

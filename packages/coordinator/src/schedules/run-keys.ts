@@ -2,30 +2,8 @@
  * Keeps a schedule without `--period` from appending rows twice. A run's key is the period that the cron expression implies, and
  * the outputs take each key once. Where they have no key, the schedule's record of outcomes decides.
  */
-import type { OutputOptions } from "@fanfold/job";
-import {
-  appends,
-  type JobSpec,
-  outcomeAt,
-  outputEffectsOf,
-  outputNamesOf,
-  type Schedule,
-  withRecord,
-} from "@fanfold/scheduler";
+import { appends, outcomeAt, type Schedule, withRecord } from "@fanfold/scheduler";
 import type { DueTimes } from "./due-times.js";
-
-/** Returns how the outputs keep keys; undefined if they need none or cannot. Clients before 0.11.0 say so only for periods. */
-export function onceOf(spec: JobSpec): OutputOptions["once"] {
-  const { once, mode, incremental, tables = [] } = spec.options;
-  if (once !== undefined || !appends(spec)) return once;
-  // Only the code of a sink tells whether it honours a key.
-  if (mode !== "append" || incremental || spec.sinks?.length || outputEffectsOf(spec).includes("writesEarly"))
-    return undefined;
-  const folders = outputNamesOf(spec).filter(
-    (name) => name !== "part" && !tables.some((each) => each.name === name && "table" in each.writer),
-  );
-  return { name: spec.name, key: "", knownBy: "folder", ...(folders.length > 0 && { folders }) };
-}
 
 /** Returns the due time under which the run at a cron time is recorded. A key keeps its first one, also after the times have moved. */
 export function recordedAs(
@@ -44,14 +22,14 @@ export function recordedAs(
 /** Whether the outputs have rows of this recorded due time, and no key would stop another run. */
 export function isUnprotected(schedule: Schedule, dueMs: number): boolean {
   const { hasPublished, state, key } = outcomeAt(schedule, dueMs) ?? {};
-  const hasKey = key !== undefined && onceOf(schedule.spec) !== undefined;
+  const hasKey = key !== undefined && schedule.spec.options.once !== undefined;
   return appends(schedule.spec) && (hasPublished === true || state === "running") && !hasKey;
 }
 
 /** Whether no confirmation runs this due time again. With keys, `--yes` is otherwise harmless, so it must be for earlier days too. */
 export function isFinal(schedule: Schedule, dueMs: number): boolean {
   const isDone = outcomeAt(schedule, dueMs)?.state === "succeeded";
-  return isDone && isUnprotected(schedule, dueMs) && onceOf(schedule.spec) !== undefined;
+  return isDone && isUnprotected(schedule, dueMs) && schedule.spec.options.once !== undefined;
 }
 
 /** Whether runs that the record lacks, up to `untilMs`, may have appended the rows of this due time. */

@@ -3,7 +3,6 @@ import { FanfoldError } from "@fanfold/job";
 import { decodeValue, encodeValue } from "@fanfold/records";
 import { type JobSpec, outcomeAt, type Schedule } from "@fanfold/scheduler";
 import type { DueTimes } from "./due-times.js";
-import { onceOf } from "./run-keys.js";
 
 /** The parameter that holds a run's due time. The leader replaces it if the schedule's job has it. */
 export const dueTimeParam = "dueTime";
@@ -17,7 +16,7 @@ export function paramsOfRun(dueMs: number, times?: DueTimes): Record<string, str
 /** @throws `USAGE` if the schedule follows one with other periods */
 export function specOfRun(schedule: Schedule, dueMs: number, times: DueTimes): JobSpec {
   const { name, spec } = schedule;
-  const [params, once, { period: unit, partition }] = [paramsOf(spec), onceOf(spec), spec.options];
+  const [params, { once, period: unit, partition }] = [paramsOf(spec), spec.options];
   if (unit !== undefined && unit !== times.periods?.unit)
     throw new FanfoldError(
       "USAGE",

@@ -40,7 +40,7 @@ import {
   usesDueTime,
 } from "./newer-results.js";
 import { nextTiming } from "./next-timing.js";
-import { doublingOf, isFinal, isUnprotected, mayHaveRun, onceOf, recordedAs } from "./run-keys.js";
+import { doublingOf, isFinal, isUnprotected, mayHaveRun, recordedAs } from "./run-keys.js";
 import { dueTimeOf, paramsOf, specOfRun } from "./run-params.js";
 import { ScheduleSecrets } from "./schedule-secrets.js";
 
@@ -124,7 +124,7 @@ export class ScheduleService {
     if (table.job(schedule.lastJobId ?? "")?.isFinished === false) return undefined;
     if (table.schedules.isHeldBack(schedule, dueMs, table.access)) return undefined;
     const waiting = { ...schedule.spec, schedule: { name, dueMs } };
-    if (table.refusalOf(waiting, updatesOutput(waiting)) !== undefined) return undefined;
+    if (table.refusalOf(waiting) !== undefined) return undefined;
     const finishing = this.#finishCommit(schedule, nowMs);
     if (finishing !== undefined) return finishing;
     if (isDue && isTimed) return this.#startRegular(schedule, dueMs, nowMs);
@@ -153,7 +153,7 @@ export class ScheduleService {
     const [{ name, spec, revision, nextMs, unkeyedUntilMs }, { dueMs }] = [schedule, due];
     const times = timesOfRuns(schedule, this.#with.log.table);
     // A backfill was checked when it was asked for, but its day or a later one may have been published since.
-    if (appends(spec) && (usesDueTime(spec) || onceOf(spec) !== undefined)) {
+    if (appends(spec) && (usesDueTime(spec) || spec.options.once !== undefined)) {
       const isRepeat = (mayUndo(due) ? isFinal : isUnprotected)(schedule, recordedAs(schedule, dueMs, times));
       if (isRepeat) return this.#change(name, { type: "drop", dueMs, isRepeat }, admin);
     }
@@ -177,7 +177,7 @@ export class ScheduleService {
     });
     if (job === undefined) return undefined;
     this.#resumedAfter.set(name, lastJobId);
-    log.propose({ type: "jobResumed", jobId: job.id, atMs: nowMs, sharesOutput: true });
+    log.propose({ type: "jobResumed", jobId: job.id, atMs: nowMs });
     return log.confirm();
   }
 
@@ -345,7 +345,7 @@ export class ScheduleService {
     }
     const isDue = appends(schedule.spec) && outcomeAt(schedule, dueMs)?.state !== "succeeded";
     // A due time succeeds only once, so a confirmed repeat without a key takes the next millisecond.
-    if (appends(schedule.spec) && onceOf(schedule.spec) === undefined)
+    if (appends(schedule.spec) && schedule.spec.options.once === undefined)
       while (outcomeAt(schedule, dueMs)?.state === "succeeded") dueMs += 1;
     const outcome = await this.#with.submit({
       spec: specOfRun(schedule, dueMs, times),
@@ -399,7 +399,8 @@ function appendedUntil(name: string, own: JobSpec, table: JobTable): number {
   const times = [...table.jobs()].flatMap(({ spec, committedMs, isFinished }) => {
     const { schedule, out, options } = spec;
     if (schedule === undefined || out !== own.out || table.schedules.get(schedule.name)) return [];
-    const hasSameKeys = options.once?.name === name && options.period === own.options.period && onceOf(own);
+    const hasSameKeys =
+      options.once?.name === name && options.period === own.options.period && own.options.once;
     if (!isAppend(spec) || hasSameKeys || (isFinished && committedMs === null)) return [];
     // The due time of a period is the start of the next one.
     return dueTimeOf(spec) - (schedule.period === undefined ? 0 : 1);

@@ -6,7 +6,7 @@
  * values) travels as bytes in its own encoding, never as msgpack, which would lose `-0`, lone surrogates and Maps.
  */
 import { FanfoldError } from "@fanfold/job";
-import type { Command } from "@fanfold/scheduler";
+import { type Command, type StoredCommand, tableFormat, upgradeCommand } from "@fanfold/scheduler";
 import { Packr } from "msgpackr";
 import * as v from "valibot";
 import { shapeProblem } from "./frame-shape.js";
@@ -78,7 +78,7 @@ export function createCodec<In, Out>(
     }),
     encode: (message) => {
       if (!isPage(message) || listOf(message)?.isShared !== true) return encode(message);
-      return sharedFrames.get(message) ?? sharedFrames.set(message, encode(message)).get(message)!;
+      return sharedFrames.getOrInsertComputed(message, () => encode(message));
     },
     decodeOwn: (frame) => packr.unpack(frame) as In,
     decode: (frame) => {
@@ -113,15 +113,14 @@ function describeIssue(plain: unknown, issue: v.BaseIssue<unknown>): string {
   return `A "${type.slice(0, 40)}" message is malformed at "${path.slice(0, 80)}": ${issue.message.slice(0, 120)}.`;
 }
 
-/**
- * Encodes a command as a log entry. It is decoded without validation, because the log has its own checksums.
- */
+/** Encodes a command as a log entry. It names its format, because it may be decided or replayed after an upgrade. */
 export function encodeCommand(command: Command): Uint8Array {
-  return encodePlain(command);
+  return encodePlain({ ...command, format: tableFormat });
 }
 
+/** Decodes a log entry without validation, because the log has its own checksums. */
 export function decodeCommand(entry: Uint8Array): Command {
-  return packr.unpack(entry) as Command;
+  return upgradeCommand(packr.unpack(entry) as StoredCommand);
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Validates the job table commands that other replicas send. */
 import type { Command, DueRun, FailedAttempt, FinishedAttempt } from "@fanfold/scheduler";
 import * as v from "valibot";
-import { decodePlain } from "../frames/codec.js";
+import { decodeCommand } from "../frames/codec.js";
 import { member, memberList } from "../schemas/cluster-members.js";
 import { manifestFiles, manifestSummary } from "../schemas/publication-schemas.js";
 import { replan } from "../schemas/report-schemas.js";
@@ -41,12 +41,12 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     atMs,
     key: s.optional(s.text),
     spec: s.jobSpec,
-    sharesOutput: s.optional(s.literalTrue),
+    isExclusive: s.optional(s.literalTrue),
     run: s.optional(
       s.record<DueRun>({
         revision: s.name,
         nextMs: s.orNull(s.whole),
-        kind: s.optional(s.oneOf(["next", "queued", "byHand"])),
+        kind: s.oneOf(["next", "queued", "byHand", "unrecorded"]),
         isDue: s.optional(s.literalTrue),
         missed: s.optional(s.list(s.whole)),
       }),
@@ -72,13 +72,13 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     type: s.literal("tasksFinished"),
     atMs,
     results: s.list(finished),
-    mayRollBack: s.optional(s.literalTrue),
+    cannotRollBack: s.optional(s.literalTrue),
   }),
   attemptsFailed: s.record<Kind<"attemptsFailed">>({
     type: s.literal("attemptsFailed"),
     atMs,
     failures: s.list(failed),
-    comparesErrors: s.optional(s.literalTrue),
+    ignoresRepeats: s.optional(s.literalTrue),
   }),
   diskRanShort: s.record<Kind<"diskRanShort">>({
     type: s.literal("diskRanShort"),
@@ -124,7 +124,7 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     jobId,
     atMs,
     change: s.optional(s.jobChange),
-    sharesOutput: s.optional(s.literalTrue),
+    isExclusive: s.optional(s.literalTrue),
   }),
   jobCancelRequested: s.record<Kind<"jobCancelRequested">>({
     type: s.literal("jobCancelRequested"),
@@ -164,7 +164,7 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     jobId,
     atMs,
     manifest: s.optional(manifestSummary),
-    supersedes: s.optional(s.literalTrue),
+    sparesKeptJobs: s.optional(s.literalTrue),
   }),
   jobFailed: s.record<Kind<"jobFailed">>({
     type: s.literal("jobFailed"),
@@ -251,9 +251,8 @@ interface Typed {
 function plainCommand(bytes: unknown): Typed | undefined {
   if (!(bytes instanceof Uint8Array)) return undefined;
   try {
-    const plain = decodePlain(bytes);
-    const isTyped = typeof plain === "object" && plain !== null && "type" in plain;
-    return isTyped && typeof plain.type === "string" ? (plain as Typed) : undefined;
+    const plain: Partial<Typed> = decodeCommand(bytes);
+    return typeof plain.type === "string" ? (plain as Typed) : undefined;
   } catch {
     return undefined;
   }

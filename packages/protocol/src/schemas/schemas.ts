@@ -184,14 +184,12 @@ const fieldConditions = list(
 const stageSteps: SchemaOf<StageSteps> = record<StageSteps>({
   head: whole,
   isStored: optional(literalTrue),
-  isHashed: optional(literalTrue),
   exchanges: list(
     record<StageSteps["exchanges"][number]>({
       of: whole,
       by: optional(whole),
       side: optional(whole),
       isKeys: optional(literalTrue),
-      isUnsorted: optional(literalTrue),
       tasksMax: optional(whole),
       isStored: optional(literalTrue),
     }),

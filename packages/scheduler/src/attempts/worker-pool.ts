@@ -5,7 +5,7 @@ import { formatAttemptId } from "../attempt-id.js";
 import { hangingWorkersMax } from "../limits.js";
 import type { LockWait, Reach, WorkerInfo } from "../messages/scheduler-input.js";
 import type { JobRecord } from "../table/job-record.js";
-import { type JobSpec, unnamedRelease } from "../table/job-spec.js";
+import type { JobSpec } from "../table/job-spec.js";
 import type { AttemptRun, StageRun } from "./job-run.js";
 import type { HashRange, Taker } from "./pending-tasks.js";
 import { WorkerHangs } from "./worker-hangs.js";
@@ -76,7 +76,7 @@ export class PoolWorker implements Taker {
   }
 
   get release(): number {
-    return this.info.release ?? unnamedRelease;
+    return this.info.release ?? 0;
   }
 
   get isHanging(): boolean {
@@ -104,7 +104,7 @@ export class PoolWorker implements Taker {
   }
 
   /** Whether the worker is new enough for a job's plan. */
-  knows({ release = unnamedRelease }: JobSpec): boolean {
+  knows({ release = 0 }: JobSpec): boolean {
     return this.release >= release;
   }
 

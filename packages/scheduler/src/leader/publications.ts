@@ -84,7 +84,7 @@ export class Publications {
     if (open.length === 0) {
       if (run.isOutcomeProposed) return;
       run.isOutcomeProposed = true;
-      this.#outbox.propose({ type: "jobPublished", supersedes: true, jobId: job.id, atMs: nowMs });
+      this.#outbox.propose({ type: "jobPublished", jobId: job.id, atMs: nowMs });
       return;
     }
     // The output folder is published last, so that users who see it can rely on all the rest.

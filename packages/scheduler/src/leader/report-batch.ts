@@ -36,7 +36,7 @@ export class ReportBatch {
   flush(atMs: number, outbox: Outbox): void {
     if (this.#failures.length > 0) {
       for (const failures of pagesOf(this.#failures, outbox.pageBytes))
-        outbox.propose({ type: "attemptsFailed", atMs, failures, comparesErrors: true });
+        outbox.propose({ type: "attemptsFailed", atMs, failures });
       this.#failures = [];
     }
     if (this.#results.length === 0 || this.#inFlight !== undefined) return;
@@ -44,6 +44,6 @@ export class ReportBatch {
     const count = pageEnd(this.#results.slice(0, resultsPerCommandMax), 0, pagesPerBatch * outbox.pageBytes);
     const results = this.#results.splice(0, count);
     this.#inFlight = results[0]!.attempt;
-    outbox.propose({ type: "tasksFinished", atMs, results, mayRollBack: true });
+    outbox.propose({ type: "tasksFinished", atMs, results });
   }
 }

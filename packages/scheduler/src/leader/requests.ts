@@ -4,7 +4,7 @@ import type { RequestOutcome } from "../messages/effect.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { SchedulerInput } from "../messages/scheduler-input.js";
 import type { Command } from "../table/command.js";
-import { type JobSpec, updatesOutput } from "../table/job-spec.js";
+import type { JobSpec } from "../table/job-spec.js";
 import type { JobTable } from "../table/job-table.js";
 import type { TableEvent } from "../table/table-event.js";
 
@@ -12,10 +12,6 @@ type Submit = Extract<SchedulerInput, { type: "submit" }>;
 type Control = Extract<SchedulerInput, { type: "cancel" | "pause" | "resume" }>;
 
 const commandOf = { cancel: "jobCancelRequested", pause: "jobPaused", resume: "jobResumed" } as const;
-
-function sharing(spec: JobSpec): { readonly sharesOutput?: true } {
-  return updatesOutput(spec) ? { sharesOutput: true } : {};
-}
 
 export class Requests {
   readonly #table: JobTable;
@@ -43,7 +39,6 @@ export class Requests {
       spec: this.#withTrigger(spec, run),
       ...(key === undefined ? {} : { key }),
       ...(run && { run }),
-      ...sharing(spec),
     });
   }
 
@@ -71,7 +66,6 @@ export class Requests {
         jobId,
         atMs,
         ...change,
-        ...(type === "resume" && sharing(job.spec)),
         ...(by === undefined ? {} : { by }),
       });
     }
@@ -104,7 +98,7 @@ export class Requests {
   }
 
   #wait(name: string, requestId: string): void {
-    this.#waiting.set(name, [...(this.#waiting.get(name) ?? []), requestId]);
+    this.#waiting.getOrInsert(name, []).push(requestId);
   }
 
   #reply(requestIds: readonly string[], outcome: RequestOutcome): void {

@@ -48,7 +48,7 @@ export type SchedulerInput =
       readonly isHanging?: boolean | undefined;
       /**
        * Limits the hang to the attempts with `isStuck`, and to the listings and publication steps of these jobs. It is absent if the
-       * worker's own disk hangs, and in 0.8.0.
+       * worker's own disk hangs.
        */
       readonly hangingJobs?: readonly string[] | undefined;
       /** The worker can start no process. It may drop the orders that it has. */
@@ -190,7 +190,7 @@ export interface WorkerInfo {
    * The worker's resources and labels. A worker without this field may run any task, whatever the task needs.
    */
   readonly has?: Resources;
-  /** The worker's protocol version, which the coordinator adds. Default: that of 0.7.0. */
+  /** The worker's protocol version, which the coordinator adds. */
   readonly release?: number;
 }
 

@@ -2,6 +2,8 @@
  * The entries of the replicated log. The leader proposes them, and every replica applies them in log order. A command
  * has the same effect on all replicas: it carries the time of its proposal, and nothing in it depends on a replica. A
  * command about a job that is unknown or over is legal and changes nothing.
+ *
+ * No leader sets the fields that are marked "Replay". With them, `upgrade-table.ts` keeps the decisions of a stored command.
  */
 import type { Basis, DiskNeed, ErrorReport, Split, StoredWarning } from "@fanfold/job";
 import type { AccessChange } from "./access-list.js";
@@ -59,11 +61,8 @@ export interface JobSubmitted extends JobCommand {
   readonly type: "jobSubmitted";
   readonly key?: string;
   readonly spec: JobSpec;
-  /**
-   * Set if the job may run beside others that update the same output. Earlier builds refused such a job, and their
-   * logs must keep that meaning.
-   */
-  readonly sharesOutput?: true;
+  /** Replay: the job may not run beside others that update the same output. */
+  readonly isExclusive?: true;
   readonly run?: DueRun;
 }
 
@@ -103,8 +102,8 @@ export interface TasksFinished {
   readonly type: "tasksFinished";
   readonly atMs: number;
   readonly results: readonly FinishedAttempt[];
-  /** Absent before format 9, whose logs must replay to the same decisions. See `rollback-rules.ts`. */
-  readonly mayRollBack?: true;
+  /** Replay: where the job would be rolled back, it fails. */
+  readonly cannotRollBack?: true;
 }
 
 /** Logs attempts without a result, for any jobs. */
@@ -112,8 +111,8 @@ export interface AttemptsFailed {
   readonly type: "attemptsFailed";
   readonly atMs: number;
   readonly failures: readonly FailedAttempt[];
-  /** Blames the data or the code if a task has always thrown the same error, also at no known record. Leaders before 0.11.0 leave it out. */
-  readonly comparesErrors?: true;
+  /** Replay: the data or the code is not blamed for an error that repeats at no known record. */
+  readonly ignoresRepeats?: true;
 }
 
 /**
@@ -166,8 +165,8 @@ export interface JobResumed extends JobRequest {
   readonly type: "jobResumed";
   /** Set if a failed job is resumed with other code or options. */
   readonly change?: JobChange;
-  /** As in `JobSubmitted`. */
-  readonly sharesOutput?: true;
+  /** Replay: as in `JobSubmitted`. */
+  readonly isExclusive?: true;
 }
 
 /** The changes with which a failed job is resumed. Its input, parameters and output stay the same. */
@@ -229,20 +228,17 @@ export interface JobCommitDecided extends JobCommand {
 /** Logs that the job's whole output is published. */
 export interface JobPublished extends JobCommand {
   readonly type: "jobPublished";
-  /** Absent since format 12: the table has the files from the votes. */
+  /** Replay: the published files, in place of those of the votes. */
   readonly manifest?: ManifestSummary;
-  /** Applies `supersede` to earlier jobs with the same output. Log entries of earlier versions lack this field. */
-  readonly supersedes?: true;
+  /** Replay: `supersede` is not applied to earlier jobs with the same output. */
+  readonly sparesKeptJobs?: true;
 }
 
 /** The job cannot go on: its input cannot be listed, or its output cannot be published. */
 export interface JobFailed extends JobCommand {
   readonly type: "jobFailed";
   readonly error: ErrorReport;
-  /**
-   * Set if a publication failed, and may be tried again. Log entries of earlier versions lack this field, so
-   * their jobs keep no results in that case.
-   */
+  /** Set if a publication failed, and may be tried again. */
   readonly isResumable?: true;
   /** Sets the job's option `keepMs`. */
   readonly keepMs?: number;

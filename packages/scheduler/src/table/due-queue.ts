@@ -1,8 +1,6 @@
 /**
  * The due times that a schedule still owes besides its next one, and the outcomes of the others. Backfills, retries and the runs
  * that follow them all wait in one queue. A regular run goes first unless a backfill would undo it, so the queue cannot starve it.
- *
- * Only runs whose submission has a `kind` are recorded, so the logs of earlier releases replay to the table that they had.
  */
 import { dueOutcomesMax, queuedDueTimesMax, runRetryPause } from "../limits.js";
 import { type JobSpec, type JobState, outputEffectsOf } from "./job-spec.js";
@@ -18,7 +16,7 @@ export interface RunPolicy {
 export interface QueuedDue {
   readonly dueMs: number;
   readonly isBackfill?: true;
-  /** Set for a backfill that may not undo a later run. Releases before 0.11.0 leave it out. */
+  /** Set for a backfill that may not undo a later run. */
   readonly isUnconfirmed?: true;
   /** Set if it follows a run that has replaced a whole output. It may read that output, which the next such run replaces again. */
   readonly needsOutput?: true;
@@ -171,7 +169,7 @@ function isLacking({ state, isByHand }: DueOutcome): boolean {
   return (state === "failed" || state === "missed") && !isByHand;
 }
 
-/** Notes a run that a user has resumed, or has retried under a leader before 0.10.0. A waiting try of its due time would repeat its rows. */
+/** Notes a run that a user has resumed. A waiting try of its due time would repeat its rows. */
 export function withRestarted<S extends DueState>(state: S, run: Run): S {
   const { dueMs } = run.spec.schedule!;
   return outcomeAt(state, dueMs) === undefined ? state : withRunning(state, run);

@@ -38,7 +38,7 @@ const historyTextMax = 500;
 export function applyFailure(
   job: JobRecord | undefined,
   failure: FailedAttempt,
-  { atMs, comparesErrors }: AttemptsFailed,
+  { atMs, ignoresRepeats }: AttemptsFailed,
   events: TableEvent[],
 ): void {
   const { attempt, workerId } = failure;
@@ -63,7 +63,7 @@ export function applyFailure(
   }
   const tries = stage.failuresOf(attempt.task, kind);
   if (isConclusive || tries >= triesMax(job, kind) || isHopeless(stage, attempt.task, record)) {
-    const isRepeated = comparesErrors === true && record === undefined && isRepeatedError(stage, failure);
+    const isRepeated = !ignoresRepeats && record === undefined && isRepeatedError(stage, failure);
     job.fail(taskError(stage, failure, { tries, record, isRepeated }), atMs, events);
     return;
   }

@@ -13,7 +13,7 @@ import {
 } from "@fanfold/job";
 import { errorTextMax } from "../limits.js";
 import type { ManifestSummary } from "./command.js";
-import { isFinalState, type JobSpec, type JobState, keepMsOf, unnamedRelease } from "./job-spec.js";
+import { isFinalState, type JobSpec, type JobState, keepMsOf } from "./job-spec.js";
 import { mainParticipant, type ParticipantRecord, participantsOf } from "./participants.js";
 import { forgetSkippedTasks, type Skips } from "./skip-rules.js";
 import type { StageTable } from "./stage-table.js";
@@ -35,7 +35,7 @@ export class JobRecord {
   coalescesUpTo: number | undefined = undefined;
   storage: JobStorage | undefined = undefined;
   /** The release whose workers run the job, once it is planned. */
-  workerRelease: number = unnamedRelease;
+  workerRelease = 0;
   /** The user who paused or cancelled the job. */
   stoppedBy: string | undefined = undefined;
   stages: StageTable[] = [];

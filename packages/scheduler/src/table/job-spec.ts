@@ -43,10 +43,7 @@ export type PeriodUnit = "hour" | "day" | "month";
 export interface JobSpec {
   /** The name in the job's definition, for display. */
   readonly name: string;
-  /**
-   * The user who submitted the job. The leader sets this, whatever the client says. Absent in jobs of earlier
-   * builds.
-   */
+  /** The user who submitted the job, if the cluster knows users. The leader sets this, whatever the client says. */
   readonly owner?: string;
   /** SHA-256 of the bundled code, in hex. */
   readonly bundle: string;
@@ -77,11 +74,11 @@ export interface JobSpec {
   readonly sinks?: readonly string[];
   /** Set if one of the job's sinks has a check to run before the first task. */
   readonly checksSinks?: true;
-  /** The protocol version of the client that planned the job, if that is later than 0.7.0. Older workers cannot run it. */
+  /** The protocol version of the client that planned the job, which the leader adds. Older workers cannot run it. */
   readonly release?: number;
   /** Warnings about the definition, which the client found. */
   readonly warnings?: readonly string[];
-  /** The code of each. Clients before 0.8.0 give none. */
+  /** The code of each, for `warningsIn`. */
   readonly warningCodes?: readonly string[];
   readonly options: SpecOptions;
   /** Validated parameters: an opaque plain value, handed to the executors as it is. */
@@ -98,7 +95,7 @@ export interface SpecOptions extends JobOptions, OutputOptions {
    * Set if map tasks keep only one or two numbers per key, so their output does not grow with their splits.
    */
   readonly keepsNumbers?: boolean;
-  /** Set for a schedule's job. Clients before 0.9.0 leave it out; see `outputEffectsOf`. */
+  /** Set for a schedule's job. */
   readonly outputEffects?: readonly OutputEffect[];
   /** Set for a schedule's job if the run of an old due time can undo the changes of a later one, as an upsert without `newer` does. */
   readonly dependsOnOrder?: true;
@@ -134,16 +131,9 @@ export function updatesOutput({ options }: JobSpec): boolean {
   return options.mode !== undefined;
 }
 
-/** Returns what a run does to its outputs. If the client has not said so, it assumes all that the spec allows. */
-export function outputEffectsOf({ options, sinks = [], plan }: JobSpec): readonly OutputEffect[] {
-  if (options.outputEffects !== undefined) return options.outputEffects;
-  const mayWriteEarly = plan.stages.some(({ makesCalls }) => makesCalls);
-  const mayAdd = options.mode === "append" || sinks.length > 0 || mayWriteEarly;
-  return [
-    ...(options.mode === undefined ? (["replacesAll"] as const) : []),
-    ...(mayAdd ? (["adds"] as const) : []),
-    ...(mayWriteEarly ? (["writesEarly"] as const) : []),
-  ];
+/** Returns what the run of a schedule does to its outputs. */
+export function outputEffectsOf({ options }: JobSpec): readonly OutputEffect[] {
+  return options.outputEffects ?? [];
 }
 
 /** How long the job keeps the results of its finished tasks if it fails. */
@@ -161,10 +151,7 @@ export function isFinalState(state: JobState): boolean {
   return state === "succeeded" || state === "failed" || state === "cancelled";
 }
 
-/** A release is identified by its protocol version. This is that of 0.7.0, whose jobs do not name one. */
-export const unnamedRelease = 11;
-
-/** The first release whose workers know the digests of runs. */
+/** The first release whose workers know the digests of runs. A release is identified by its protocol version. */
 export const digestsRelease = 15;
 
 /** Returns the spec of a run whose inputs are known. A retry of it reads the same ones. */

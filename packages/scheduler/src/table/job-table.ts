@@ -39,6 +39,7 @@ import { checkSnapshot } from "./snapshot-fields.js";
 import { applyToJob, failIfDoubtful, type JobCommand, noteAborted } from "./state-rules.js";
 import type { TableEvent } from "./table-event.js";
 import { restoreJob, type TableSnapshot, tableFormat, takeJob } from "./table-snapshot.js";
+import { upgradeSnapshot } from "./upgrade-table.js";
 
 const jobIdPattern = /^[\w.-]{1,100}$/;
 
@@ -92,7 +93,7 @@ export class JobTable {
       if (event.state === "failed") this.#limitKept(job);
       if (event.from === "failed") this.#schedules.resumed(job);
       const isRetried = isFinalState(event.state) && this.#schedules.ended(job, command.atMs, this.#access);
-      if (command.type === "jobPublished" && command.supersedes) this.#supersedeBy(job, events);
+      if (command.type === "jobPublished" && !command.sparesKeptJobs) this.#supersedeBy(job, events);
       if ((event.state === "failed" && !isRetried) || event.state === "succeeded")
         this.#notices = noteOutcome(this.#notices, job, command.atMs);
     }
@@ -122,10 +123,7 @@ export class JobTable {
     return this.#formerClusters;
   }
 
-  /**
-   * The coordinators and their addresses; `undefined` until a leader has logged them, as in the logs of
-   * earlier formats.
-   */
+  /** The coordinators and their addresses; `undefined` until a leader has logged them. */
   get roster(): Roster | undefined {
     return this.#roster;
   }
@@ -264,7 +262,8 @@ export class JobTable {
   }
 
   /** @throws `FORMAT_UNSUPPORTED` for a snapshot of another build that this one cannot read. */
-  static fromSnapshot(snapshot: TableSnapshot): JobTable {
+  static fromSnapshot(stored: TableSnapshot): JobTable {
+    const snapshot = upgradeSnapshot(stored);
     checkSnapshot(snapshot);
     const table = new JobTable();
     table.#clusterId = snapshot.clusterId;
@@ -307,7 +306,7 @@ export class JobTable {
           const job = this.#jobs.get(result.attempt.jobId);
           if (job !== undefined && changesLayout(job, result)) startOver(job, command.atMs, events);
           const fitting =
-            job && command.mayRollBack ? rollBackFor(job, result, command.atMs, events) : result;
+            job && !command.cannotRollBack ? rollBackFor(job, result, command.atMs, events) : result;
           applyResult(job, fitting, command, events);
         }
         break;
@@ -383,9 +382,9 @@ export class JobTable {
     else events.push({ type: "jobRefused", requestedJobId: job.id, error });
   }
 
-  #resumeRefusal(job: JobRecord, { change, sharesOutput }: JobResumed): ErrorReport | undefined {
+  #resumeRefusal(job: JobRecord, { change, isExclusive }: JobResumed): ErrorReport | undefined {
     const spec = { ...job.spec, plan: change?.plan ?? job.spec.plan };
-    return publicationRefusal(job, change) ?? this.refusalOf(spec, sharesOutput);
+    return publicationRefusal(job, change) ?? this.refusalOf(spec, isExclusive);
   }
 
   #submit(command: JobSubmitted, events: TableEvent[]): void {
@@ -399,7 +398,7 @@ export class JobTable {
       ? { code: "JOB_INVALID", message: `not a job id: ${requestedJobId.slice(0, 100)}` }
       : run !== undefined && !this.#schedules.admits(spec, run, this.#access)
         ? { code: "SCHEDULE_UNKNOWN", message: "the schedule has changed" }
-        : (this.#schedules.repeatRefusal(spec, run) ?? this.refusalOf(spec, command.sharesOutput));
+        : (this.#schedules.repeatRefusal(spec, run) ?? this.refusalOf(spec, command.isExclusive));
     if (error !== undefined) {
       events.push({ type: "jobRefused", requestedJobId, error });
       return;
@@ -425,8 +424,8 @@ export class JobTable {
     for (const job of kind === "byHand" ? same : isRepeated ? runs : runs.slice(0, -1)) job.release(events);
   }
 
-  /** Returns the reason why a job with this spec cannot be accepted now, if there is one. See `JobSubmitted.sharesOutput`. */
-  refusalOf(spec: JobSpec, sharesOutput = false): ErrorReport | undefined {
+  /** Returns the reason why a job with this spec cannot be accepted now, if there is one. */
+  refusalOf(spec: JobSpec, isExclusive = false): ErrorReport | undefined {
     const malformed = planRefusal(spec.plan);
     if (malformed !== undefined) return malformed;
     if (this.#jobs.size - this.#finished.size >= unfinishedJobsMax) {
@@ -436,7 +435,7 @@ export class JobTable {
       };
     }
     const wanted = new Set(foldersOf(spec));
-    const schedule = spec.schedule?.name;
+    const [schedule, sharesOutput] = [spec.schedule?.name, !isExclusive && updatesOutput(spec)];
     if (wanted.size === 0 && schedule === undefined) return undefined;
     for (const other of this.#jobs.values()) {
       if (other.isFinished) continue;

@@ -9,7 +9,7 @@ import type { JobSpec } from "./job-spec.js";
 import type { Schedule, StopReason } from "./schedule-list.js";
 import { type Skips, skippedCounts, skippedPaths } from "./skip-rules.js";
 
-/** The optional kinds of notices. Logs of earlier builds ask for none. */
+/** The optional kinds of notices. */
 export type NoticeTopic = "stopped" | "warned";
 
 /** Reports a failed job, the first success after one, a success with warnings, or a stopped schedule. */
@@ -42,7 +42,7 @@ export interface NoticesChanged {
 }
 
 export interface NoticeBox {
-  /** Whether the leader has a URL to notify. Logs of earlier builds never turn it on, so replaying them adds nothing. */
+  /** Whether the leader has a URL to notify. */
   readonly isOn: boolean;
   readonly topics?: readonly NoticeTopic[];
   /** The number of notices so far, which makes their ids unique. */

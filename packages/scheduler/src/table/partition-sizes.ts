@@ -6,7 +6,7 @@
  * stored in the log, so they must be small, and an accuracy of 10 % is enough.
  */
 
-/** A report has the size of each partition up to this number. Releases before 0.9.0 did so up to `partitionGroupsMax`. */
+/** A report has the size of each partition up to this number. */
 const exactPartitionsMax = 256;
 /** The number of sizes in a report of more partitions. Neighbours then share one. */
 export const partitionGroupsMax = 64;
@@ -73,7 +73,7 @@ export function reportedSizes(codes: Uint8Array, partitions: number): ReportedSi
   return { sums: Array.from(sums, decodeSize), large };
 }
 
-/** @param sizes the length of a report. Default: one that groups its partitions. */
+/** @param sizes the length of a report, because a stored one may group fewer partitions too. Default: one that groups them. */
 export function partitionsPerGroup(partitions: number, sizes = 0): number {
   return sizes > partitionGroupsMax ? 1 : Math.max(1, Math.ceil(partitions / partitionGroupsMax));
 }

@@ -153,10 +153,7 @@ function dropOutputs(job: JobRecord, done: StageTable, events: TableEvent[]): vo
   }
 }
 
-/**
- * Returns whether a stage may belong to a round of a loop. Plans from version 0.2.0 have the round only in
- * the stage's name, as in `ranks/gifts#7`.
- */
+/** Returns whether a stage may belong to a round of a loop. */
 function isOfRound({ stage: { name, round } }: StageTable): boolean {
-  return name === undefined || round !== undefined || /#\d+$/.test(name);
+  return name === undefined || round !== undefined;
 }

@@ -5,8 +5,7 @@
  * If user code is not deterministic, a rerun map task may produce different data, which does not fit what
  * reduce tasks have read. If no reduce task has finished, the running ones start over: results carry the
  * version of their inputs, and older versions are refused here. If one has finished, the job is rolled back
- * first (`rollback-rules.ts`); in the logs of 0.6.0 and earlier, it fails. If an earlier release wrote the old data,
- * the whole job starts over.
+ * first (`rollback-rules.ts`). If the old data has another layout, the whole job starts over.
  */
 
 import type { ErrorReport } from "@fanfold/job";
@@ -60,7 +59,7 @@ export function changesLayout(job: JobRecord, { attempt, result, inputsVersion }
   const stage = job.stages[attempt.stage];
   if (!job.takesResults || stage?.hasTask(attempt.task) !== true || stage.isSkipped) return false;
   const [before, now] = [stage.columns.segmentDigest[attempt.task], result.segment?.digest];
-  // The marks are compared with each other, so that an earlier release's log replays as it did.
+  // The marks are compared with each other, because a replay must not depend on the mark of this build.
   if (before === undefined || now === undefined || ["", markOf(before)].includes(markOf(now))) return false;
   const counts =
     stage.columns.state[attempt.task] !== taskDone && inputsVersion === job.inputsVersionOf(stage);
@@ -100,7 +99,7 @@ function acceptWinner(
   job: JobRecord,
   stage: StageTable,
   finished: FinishedAttempt,
-  { atMs, mayRollBack }: TasksFinished,
+  { atMs, cannotRollBack }: TasksFinished,
   events: TableEvent[],
 ): void {
   const { attempt, workerId, result, isBackup } = finished;
@@ -132,7 +131,7 @@ function acceptWinner(
   addTotals(stage.observed, result.observed ?? {}, 1, observationsMax);
   for (const warning of result.warnings ?? []) {
     job.warnings.add(warning);
-    if (mayRollBack) stage.warnings.add(warning);
+    if (!cannotRollBack) stage.warnings.add(warning);
   }
   const replica = result.segment?.replica;
   const workers = {
@@ -143,7 +142,7 @@ function acceptWinner(
     stage.feedsShuffle ||
     keepMsOf(job.spec) > 0 ||
     job.spec.plan.fallback !== undefined ||
-    (mayRollBack === true && stage.stage.after.length > 0);
+    (!cannotRollBack && stage.stage.after.length > 0);
   columns.setWinner(attempt, workers, result, mayRunAgain);
   noteSkipped(job.skips, attempt, result.skipped);
   if (isBackup === true) stage.backupsWon += 1;

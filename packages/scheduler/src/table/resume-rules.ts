@@ -19,6 +19,7 @@ import { takeOut } from "./result-rules.js";
 import type { StageTable } from "./stage-table.js";
 import type { TableEvent } from "./table-event.js";
 import { taskDone } from "./task-columns.js";
+import { upgradeChange } from "./upgrade-table.js";
 
 /** Returns why the job's failed publication does not allow it to resume. */
 export function publicationRefusal(job: JobRecord, change: JobChange | undefined): ErrorReport | undefined {
@@ -54,7 +55,8 @@ export function supersede(failed: JobRecord, later: JobRecord, events: TableEven
   if (isObsolete) failed.release(events);
 }
 
-export function resumeFailed(job: JobRecord, { atMs, change }: JobResumed, events: TableEvent[]): void {
+export function resumeFailed(job: JobRecord, command: JobResumed, events: TableEvent[]): void {
+  const [{ atMs }, change] = [command, command.change && upgradeChange(command.change, job.spec)];
   job.isKept = false;
   job.error = undefined;
   job.finishedMs = null;

@@ -5,7 +5,6 @@
  * again on the new one. The job then ends as if the task had given the new output at once. Whole stages are discarded,
  * because a row with a random key can move to any partition. Spark does the same for an indeterminate stage (SPARK-25341).
  */
-import type { ErrorReport } from "@fanfold/job";
 import { rollbacksMax } from "../limits.js";
 import { closeUnneeded } from "./found-outputs.js";
 import type { JobRecord } from "./job-record.js";
@@ -49,7 +48,13 @@ export function rollBackFor(
   }
   const refusal = refusalOf(job, stage, dependents, writer);
   if (refusal !== undefined) {
-    job.fail(notDeterministic(stage, attempt.task, `${refusal} ${copyAdvice}`), atMs, events);
+    const error = notDeterministic(stage, attempt.task, `${refusal} ${copyAdvice}`);
+    // A job that has written rows would fail again if it were resumed.
+    job.fail(
+      writer ? { ...error, details: { ...error.details, hasWrittenRows: true } } : error,
+      atMs,
+      events,
+    );
     return finished;
   }
   job.rollbacks.push(attempt.stage);
@@ -62,15 +67,6 @@ export function rollBackFor(
 }
 
 const copyAdvice = "With --shuffle-replicas 2, the loss of a worker recomputes nothing.";
-
-const cannotTakeBack = "writeBatches() cannot take them back";
-
-/** Marks the error of a job that would fail again if it were resumed. The table cannot do that: the logs of 0.7.0 must replay as they did. */
-export function withWrittenRows(error: ErrorReport): ErrorReport {
-  const isWritten =
-    error.details?.["reason"] === "notDeterministic" && error.message.includes(cannotTakeBack);
-  return isWritten ? { ...error, details: { ...error.details, hasWrittenRows: true } } : error;
-}
 
 function endsLoopOtherwise(job: JobRecord, { stage }: StageTable, result: TaskResult): boolean {
   const nextRound = job.stages.find((each) => each.stage.unless === stage.id);
@@ -89,7 +85,7 @@ function refusalOf(
   writer: StageTable | undefined,
 ): string | undefined {
   if (writer !== undefined)
-    return `from which ${stageLabel(writer.stage)} has begun to write rows. ${cannotTakeBack}: remove them, unless it upserts by a stable key, and submit the job again.`;
+    return `from which ${stageLabel(writer.stage)} has begun to write rows. writeBatches() cannot take them back: remove them, unless it upserts by a stable key, and submit the job again.`;
   if (job.rollbacks.filter((id) => id === stage.id).length >= rollbacksMax)
     return `and the job has already been rolled back to this stage ${rollbacksMax} times.`;
   const lacksCounters = ({ columns }: StageTable): boolean =>

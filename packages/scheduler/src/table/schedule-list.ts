@@ -67,8 +67,8 @@ export interface Schedule extends Timing, DueState {
 export interface DueRun {
   readonly revision: string;
   readonly nextMs: number | null;
-  /** Whether the due time is the schedule's next one, from its queue, or chosen by a user. Leaders before 0.9.0 leave it out. */
-  readonly kind?: "next" | "queued" | "byHand";
+  /** Whether the due time is the schedule's next one, from its queue, or chosen by a user. Replay: `unrecorded` is the next one, without an outcome. */
+  readonly kind: "next" | "queued" | "byHand" | "unrecorded";
   /** Set if a run by hand is for a due time of the schedule, and not for the time of its start. */
   readonly isDue?: true;
   /** The due times that this run has skipped. */
@@ -277,7 +277,7 @@ export class ScheduleList {
     const schedule = this.#of(spec);
     if (kind === "byHand") return true;
     if (schedule?.revision !== revision || scheduleStateOf(schedule, access) !== "active") return false;
-    if (kind !== undefined && this.isHeldBack(schedule, spec.schedule!.dueMs, access)) return false;
+    if (kind !== "unrecorded" && this.isHeldBack(schedule, spec.schedule!.dueMs, access)) return false;
     return kind !== "queued" || schedule.queue?.some(({ dueMs }) => dueMs === spec.schedule!.dueMs) === true;
   }
 
@@ -296,7 +296,7 @@ export class ScheduleList {
     );
   }
 
-  /** Refuses a user's run of a due time whose rows are added already. Leaders before 0.10.0 give no `run`, and refused less. */
+  /** Refuses a user's run of a due time whose rows are added already. Replay: a retry without `run` is checked only beside automatic ones. */
   repeatRefusal(spec: JobSpec, run: DueRun | undefined): ErrorReport | undefined {
     const schedule = this.#of(spec);
     const isChecked = run === undefined ? schedule?.retryForMs : run.kind === "byHand";
@@ -318,22 +318,8 @@ export class ScheduleList {
   started(job: Run, run: DueRun | undefined): void {
     const before = this.#of(job.spec);
     if (before === undefined) return;
-    const { id, spec, submittedMs } = job;
-    if (run?.kind === "byHand") {
-      this.#byName.set(before.name, {
-        ...withStartedByHand(withRecord(before), job, run.isDue),
-        revision: id,
-        lastJobId: id,
-      });
-      return;
-    }
-    const due = run?.kind !== "queued" &&
-      run && { nextMs: run.nextMs, computedMs: submittedMs, lastDueMs: spec.schedule!.dueMs };
-    const recorded =
-      run?.kind === undefined
-        ? withRestarted(before, job)
-        : withStarted(withMissed(withRecord(before), run.missed), job, run.kind === "queued");
-    this.#byName.set(before.name, { ...recorded, ...(run && { revision: id }), ...due, lastJobId: id });
+    const after = run ? { ...withRun(before, job, run), revision: job.id } : withRestarted(before, job);
+    this.#byName.set(before.name, { ...after, lastJobId: job.id });
   }
 
   /** Notes a failed job that runs again under its own id. */
@@ -374,6 +360,16 @@ export class ScheduleList {
   }
 }
 
+function withRun(before: Schedule, job: Run, { kind, isDue, nextMs, missed }: DueRun): Schedule {
+  if (kind === "byHand") return withStartedByHand(withRecord(before), job, isDue);
+  const started =
+    kind === "unrecorded"
+      ? withRestarted(before, job)
+      : withStarted(withMissed(withRecord(before), missed), job, kind === "queued");
+  const passed = { nextMs, computedMs: job.submittedMs, lastDueMs: job.spec.schedule!.dueMs };
+  return kind === "queued" ? started : { ...started, ...passed };
+}
+
 /** Makes a follower due after a success. Ordinary successes that wait together lead to one run. */
 function following(follower: Schedule, followed: Schedule, { id, spec }: Run): Schedule {
   const [{ dueMs }, { current, catchUp }] = [spec.schedule!, followed];
@@ -382,7 +378,7 @@ function following(follower: Schedule, followed: Schedule, { id, spec }: Run): S
   // Only a backfill may leave an output with an older due time than it had. The leader drops an unconfirmed one.
   if (isLate && replacesAll(follower.spec))
     return { ...follower, nextMs: Math.max(follower.nextMs ?? 0, follower.lastDueMs!) };
-  // Only a run with a key counts here, because the logs of earlier releases must replay unchanged.
+  // Only a run with a key counts here, so that stored runs without one replay to the same queue.
   const isNeeded = outcomeAt(followed, dueMs)?.key !== undefined && needsEachRun(followed);
   const getsEach = own?.isQueued || catchUp || isNeeded || follower.catchUp || follower.spec.options.period;
   if (getsEach && hasRoomFor(follower, [dueMs]))
@@ -452,8 +448,7 @@ function retimed(
 const sizes = new WeakMap<JobSpec, number>();
 
 function bytesOf(spec: JobSpec): number {
-  if (!sizes.has(spec)) sizes.set(spec, plainBytes(spec));
-  return sizes.get(spec)!;
+  return sizes.getOrInsertComputed(spec, plainBytes);
 }
 
 function grantOf(grant: string | undefined): Pick<Schedule, "grant"> {

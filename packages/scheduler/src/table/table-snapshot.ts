@@ -7,7 +7,7 @@ import type { ErrorReport, Split } from "@fanfold/job";
 import type { AccessList } from "./access-list.js";
 import type { ManifestSummary, PublishedFile } from "./command.js";
 import { JobRecord } from "./job-record.js";
-import { type JobSpec, type JobState, unnamedRelease } from "./job-spec.js";
+import type { JobSpec, JobState } from "./job-spec.js";
 import type { NoticeBox } from "./notice-box.js";
 import type { ParticipantState } from "./participants.js";
 import { PartitionSizes } from "./partition-sizes.js";
@@ -22,26 +22,12 @@ import type { OutputFile, SkippedRecords } from "./task-result.js";
 /**
  * The format version of the table and its commands, as they are stored and sent. Raise it when the shape of a
  * command or snapshot changes, or the effect of a command. Otherwise, replicas with different builds would derive
- * different tables from the same log.
+ * different tables from the same log. `upgrade-table.ts` converts the earlier formats.
  */
 export const tableFormat = 13;
-/**
- * The formats that can be read. Each adds only optional fields, whose absence keeps the old meaning. Format 4
- * adds pipeline plans, and stages that were skipped, dropped or split. Format 5 adds the roster, former
- * clusters, the access list, and a job's storage and owner. Format 6 adds the command `outputsCopied`. Format 7
- * adds `keepMs` to the command `jobFailed`, schedules, notices, deadlines, and the parts and secrets of a job.
- * Format 8 adds the counters of a sink's commit, the command `jobLogKept`, `supersedes`, the paths of skipped files,
- * the topics of notices, and schedules that are updated or follow another. Format 9 adds rollbacks. Format 10 adds the
- * releases of a job's client and workers, and the command `jobMoved`. Format 11 adds pieces that are files, combined
- * partitions, the exact sizes of up to 256 partitions, and the queues, outcomes and policies of schedules. Format 12 adds
- * coalesced partitions, samples of more splits, the exact sizes of large partitions, the command `diskRanShort`,
- * and votes whose files take several commands. Format 13 adds due times that are dropped, or missed by a `cancel` or a `skip`,
- * `comparesErrors`, the inputs of a failed listing, the options `maxDeleted` and `recover`, and the digests of runs.
- */
-export const tableFormatsRead: readonly number[] = [3, 4, 5, 6, 7, 8, 9, 10, 11, 12, tableFormat];
 
 export interface TableSnapshot {
-  /** The format version of this snapshot, one of `tableFormatsRead`. */
+  /** The format version of this snapshot. */
   readonly version: number;
   /** The cluster's id; `null` until the first leader has been elected. */
   readonly clusterId: string | null;
@@ -79,14 +65,13 @@ export interface JobSnapshot {
   readonly plannedMs: number | null;
   readonly committedMs: number | null;
   readonly finishedMs: number | null;
-  /** Present only if true, because format 3 had no resumable jobs. */
-  readonly isKept?: true;
-  readonly firstVersion?: number;
+  readonly isKept: boolean;
+  readonly firstVersion: number;
   readonly warnings?: readonly TakenWarning[];
-  readonly publicationRound?: number;
-  readonly workerRelease?: number;
-  readonly rollbacks?: readonly number[];
-  readonly replans?: number;
+  readonly publicationRound: number;
+  readonly workerRelease: number;
+  readonly rollbacks: readonly number[];
+  readonly replans: number;
   readonly storage?: JobStorage;
   readonly coalescesUpTo?: number;
   readonly stoppedBy?: string;
@@ -110,16 +95,15 @@ export interface StageSnapshot {
   readonly inputsVersion: number;
   readonly keySamples: readonly (readonly [number, Uint8Array])[];
   readonly boundaries: readonly Uint8Array[] | null;
-  /** Present only if true, because format 3 had no loops. */
-  readonly isSkipped?: true;
-  readonly isDropped?: true;
+  readonly isSkipped: boolean;
+  readonly isDropped: boolean;
   /** Present only if the stage's partitions are or can be split or combined. */
   readonly pieces?: readonly number[];
-  readonly hasPieceFiles?: true;
-  readonly isCoalesced?: true;
+  readonly hasPieceFiles: boolean;
+  readonly isCoalesced: boolean;
   readonly sizes?: readonly number[];
   readonly warnings?: readonly TakenWarning[];
-  readonly observed?: readonly (readonly [string, number])[];
+  readonly observed: readonly (readonly [string, number])[];
   readonly metrics: readonly (readonly [string, number])[];
   readonly columns: ColumnsSnapshot;
 }
@@ -167,12 +151,12 @@ export function takeJob(job: JobRecord): JobSnapshot {
     committedMs: job.committedMs,
     finishedMs: job.finishedMs,
     ...takenWarnings(job.warnings),
-    ...(job.isKept ? { isKept: true as const } : {}),
-    ...(job.firstVersion === 0 ? {} : { firstVersion: job.firstVersion }),
-    ...(job.publicationRound === 0 ? {} : { publicationRound: job.publicationRound }),
-    ...(job.workerRelease === unnamedRelease ? {} : { workerRelease: job.workerRelease }),
-    ...(job.rollbacks.length === 0 ? {} : { rollbacks: [...job.rollbacks] }),
-    ...(job.replans === 0 ? {} : { replans: job.replans }),
+    isKept: job.isKept,
+    firstVersion: job.firstVersion,
+    publicationRound: job.publicationRound,
+    workerRelease: job.workerRelease,
+    rollbacks: [...job.rollbacks],
+    replans: job.replans,
     ...(job.storage === undefined ? {} : { storage: job.storage }),
     ...(job.coalescesUpTo === undefined ? {} : { coalescesUpTo: job.coalescesUpTo }),
     ...(job.stoppedBy === undefined ? {} : { stoppedBy: job.stoppedBy }),
@@ -201,12 +185,12 @@ export function restoreJob(taken: JobSnapshot): JobRecord {
   job.committedMs = taken.committedMs;
   job.finishedMs = taken.finishedMs;
   restoreWarnings(job.warnings, taken.warnings);
-  job.isKept = taken.isKept ?? false;
-  job.firstVersion = taken.firstVersion ?? 0;
-  job.publicationRound = taken.publicationRound ?? 0;
-  job.workerRelease = taken.workerRelease ?? unnamedRelease;
-  job.rollbacks = [...(taken.rollbacks ?? [])];
-  job.replans = taken.replans ?? 0;
+  job.isKept = taken.isKept;
+  job.firstVersion = taken.firstVersion;
+  job.publicationRound = taken.publicationRound;
+  job.workerRelease = taken.workerRelease;
+  job.rollbacks = [...taken.rollbacks];
+  job.replans = taken.replans;
   job.storage = taken.storage;
   job.coalescesUpTo = taken.coalescesUpTo;
   job.stoppedBy = taken.stoppedBy;
@@ -232,14 +216,14 @@ function takeStage(stage: StageTable): StageSnapshot {
     inputsVersion: stage.inputsVersion,
     keySamples: [...stage.keySamples],
     boundaries: stage.boundaries ?? null,
-    ...(stage.isSkipped ? { isSkipped: true as const } : {}),
-    ...(stage.isDropped ? { isDropped: true as const } : {}),
+    isSkipped: stage.isSkipped,
+    isDropped: stage.isDropped,
     ...(stage.pieces === undefined ? {} : { pieces: stage.pieces }),
-    ...(stage.hasPieceFiles ? { hasPieceFiles: true as const } : {}),
-    ...(stage.isCoalesced ? { isCoalesced: true as const } : {}),
+    hasPieceFiles: stage.hasPieceFiles,
+    isCoalesced: stage.isCoalesced,
     ...(stage.sizes === undefined ? {} : { sizes: stage.sizes.take() }),
     ...takenWarnings(stage.warnings),
-    ...(stage.observed.size === 0 ? {} : { observed: [...stage.observed] }),
+    observed: [...stage.observed],
     metrics: [...stage.metrics],
     columns: takeColumns(stage.columns),
   };
@@ -262,14 +246,14 @@ function restoreStage(job: JobSnapshot, taken: StageSnapshot, id: number): Stage
   stage.inputsVersion = taken.inputsVersion;
   for (const [task, sample] of taken.keySamples) stage.keySamples.set(task, sample);
   stage.boundaries = taken.boundaries ?? undefined;
-  stage.isSkipped = taken.isSkipped ?? false;
-  stage.isDropped = taken.isDropped ?? false;
+  stage.isSkipped = taken.isSkipped;
+  stage.isDropped = taken.isDropped;
   stage.pieces = taken.pieces;
-  stage.hasPieceFiles = taken.hasPieceFiles ?? false;
-  stage.isCoalesced = taken.isCoalesced ?? false;
+  stage.hasPieceFiles = taken.hasPieceFiles;
+  stage.isCoalesced = taken.isCoalesced;
   stage.sizes = taken.sizes === undefined ? undefined : new PartitionSizes(taken.sizes);
   restoreWarnings(stage.warnings, taken.warnings);
-  for (const [name, value] of taken.observed ?? []) stage.observed.set(name, value);
+  for (const [name, value] of taken.observed) stage.observed.set(name, value);
   for (const [name, value] of taken.metrics) stage.metrics.set(name, value);
   return stage;
 }

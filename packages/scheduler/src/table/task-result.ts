@@ -17,7 +17,7 @@ export interface OutputFile {
 
 /**
  * The prefix of every segment digest, which names the segment's layout. Change it when a task writes
- * different bytes for the same rows than in the last release. Releases up to 0.3.0 have no prefix.
+ * different bytes for the same rows than in the last release.
  */
 export const segmentLayoutMark = "layout4:";
 

@@ -15,7 +15,6 @@ import { slowWorkersShown } from "../limits.js";
 import type { JobRecord } from "../table/job-record.js";
 import { type JobState, keepMsOf } from "../table/job-spec.js";
 import { reuseOf } from "../table/reuse-metrics.js";
-import { withWrittenRows } from "../table/rollback-rules.js";
 import { skippedCounts } from "../table/skip-rules.js";
 import type { StageTable } from "../table/stage-table.js";
 import type { CommitStep, JobSummary, ShownJobState, SlowWorker, StageSummary } from "./job-summary.js";
@@ -45,7 +44,7 @@ export function describeJob(
     counters: Object.fromEntries(job.counters),
     outputs: job.manifest?.files ?? [],
     manifest: job.manifest ?? null,
-    error: job.error === undefined ? null : withNeed(withWrittenRows(hideQueriesIn(job.error)), job.stages),
+    error: job.error === undefined ? null : withNeed(hideQueriesIn(job.error), job.stages),
     ...(job.isKept ? { keptUntilMs: (job.finishedMs ?? 0) + keepMsOf(job.spec) } : {}),
     ...(job.spec.options.basis?.load && { load: job.spec.options.basis.load }),
     ...(job.spec.options.basis?.isRepeat && { isRepeat: true }),
