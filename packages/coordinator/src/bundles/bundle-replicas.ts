@@ -229,10 +229,8 @@ export class BundleReplicas {
   async get(digest: string): Promise<Uint8Array | undefined> {
     const own = this.#store.get(digest);
     if (this.#peers.others().length === 0) return own;
-    let cancel: Cancel | undefined;
-    const overdue = new Promise<undefined>((resolve) => {
-      cancel = this.#peers.clock.after(ownReadMs, () => resolve(undefined));
-    });
+    const { promise: overdue, resolve } = Promise.withResolvers<undefined>();
+    const cancel = this.#peers.clock.after(ownReadMs, () => resolve(undefined));
     return (await Promise.race([own, overdue]).finally(cancel)) ?? (await this.#fromPeers(digest)) ?? own;
   }
 

@@ -15,8 +15,7 @@ const known = new WeakMap<readonly Split[], Uint8Array[]>();
 
 /** Encodes the full blocks that were appended to a job's splits since the last call, and returns all blocks. */
 export function encodeSplitBlocks(splits: readonly Split[]): readonly Uint8Array[] {
-  const blocks = known.get(splits) ?? [];
-  known.set(splits, blocks);
+  const blocks = known.getOrInsert(splits, []);
   for (let end = (blocks.length + 1) * splitsPerBlock; end <= splits.length; end += splitsPerBlock)
     blocks.push(encodePlain(splits.slice(end - splitsPerBlock, end)).subarray(blockHeaderBytes));
   return blocks;

@@ -48,8 +48,11 @@ export class ReachChecks {
 
   /** Starts the checks of a worker that has joined, and returns what is known of it. */
   joined(info: WorkerInfo): Reach {
-    const target = this.#targets.get(info.workerId) ?? { info, dials: new Map(), reach: "open" };
-    this.#targets.set(info.workerId, target);
+    const target = this.#targets.getOrInsertComputed(info.workerId, () => ({
+      info,
+      dials: new Map(),
+      reach: "open",
+    }));
     for (const partner of target.dials.size === 0 ? this.#partnersOf(target) : []) {
       this.#dial(info.workerId, partner);
       this.#dial(partner.info.workerId, target);

@@ -73,7 +73,9 @@ export function splitPages<Message>(
   let rest = message;
   for (const list of lists) {
     rest = replaced(rest, list, (items, index) => {
-      const own = list.isShared ? sharedPages(list, items) : newPages(list, items, index);
+      const own = list.isShared
+        ? shared.getOrInsertComputed(items, () => newPages(list, items, 0))
+        : newPages(list, items, index);
       pages = pages.concat(own);
       return own.length === 0 ? items : items.slice(0, 0);
     });
@@ -82,12 +84,6 @@ export function splitPages<Message>(
 }
 
 const shared = new WeakMap<Items, readonly Page[]>();
-
-function sharedPages(list: LongList, items: Items): readonly Page[] {
-  const pages = shared.get(items) ?? newPages(list, items, 0);
-  shared.set(items, pages);
-  return pages;
-}
 
 function newPages({ name, isShared }: LongList, items: Items, index: number): readonly Page[] {
   if (items.length === 0) return [];
@@ -128,9 +124,7 @@ export class PageJoiner {
     this.#load += loadOf(items);
     if (this.#load > this.#lists.length)
       throw new FanfoldError("MESSAGE_INVALID", `The list ${list} is too long.`);
-    const parts = this.#open.get(key) ?? [];
-    parts.push(items);
-    this.#open.set(key, parts);
+    this.#open.getOrInsert(key, []).push(items);
     return undefined;
   }
 
@@ -181,7 +175,7 @@ const paths = new WeakMap<LongList, readonly string[]>();
 
 /** Returns the message with each occurrence of the list replaced. It is the same object if nothing has changed. */
 function replaced<Message>(message: Message, list: LongList, replace: Replace): Message {
-  const path = paths.get(list) ?? paths.set(list, list.name.split(".")).get(list)!;
+  const path = paths.getOrInsertComputed(list, ({ name }) => name.split("."));
   if ((message as { readonly type?: string }).type !== path[0]) return message;
   const visit = (value: unknown, depth: number, index: number): unknown => {
     if (value === undefined || value === null) return value;

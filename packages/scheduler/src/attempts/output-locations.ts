@@ -84,8 +84,9 @@ function locationsSince(sent: number, job: JobRecord, stage: StageRun, pool: Wor
   const version = stage.made.length;
   if (known.version !== version) known.since.clear();
   known.version = version;
-  const locations = known.since.get(sent) ?? locate(job, stage.table, new Set(stage.made.slice(sent)), pool);
-  known.since.set(sent, locations);
+  const locations = known.since.getOrInsertComputed(sent, () =>
+    locate(job, stage.table, new Set(stage.made.slice(sent)), pool),
+  );
   return { version, ...locations };
 }
 

@@ -137,8 +137,7 @@ export class PendingTasks {
 
   /** Keeps a task away from this worker, as long as another one is available. */
   avoid(task: number, workerId: string): void {
-    const avoided = this.#avoided.get(task) ?? new Set();
-    this.#avoided.set(task, avoided.add(workerId));
+    this.#avoided.getOrInsert(task, new Set()).add(workerId);
   }
 
   isAvoided(task: number, workerId: string): boolean {

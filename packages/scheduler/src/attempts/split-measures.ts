@@ -12,8 +12,7 @@ const known = new WeakMap<readonly Split[], SplitMeasures>();
 
 /** Measures the splits that were appended since the last call, and returns the measures of all. */
 export function measureSplits(splits: readonly Split[]): SplitMeasures {
-  if (!known.has(splits)) known.set(splits, { hashes: [], bytes: [] });
-  const measures = known.get(splits)!;
+  const measures = known.getOrInsert(splits, { hashes: [], bytes: [] });
   while (measures.bytes.length < splits.length) {
     const split = splits[measures.bytes.length]!;
     const [range] = split.ranges;

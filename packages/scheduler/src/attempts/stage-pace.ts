@@ -154,10 +154,9 @@ function rateOf({ sinceMs, fractionThen, fraction }: PacedAttempt, nowMs: number
 }
 
 function addRate(workers: Map<string, WorkerPace>, workerId: string, rate: number): void {
-  const known = workers.get(workerId) ?? { rates: 0, attempts: 0 };
+  const known = workers.getOrInsert(workerId, { rates: 0, attempts: 0 });
   known.rates += rate;
   known.attempts += 1;
-  workers.set(workerId, known);
 }
 
 function copyOf(workers: ReadonlyMap<string, WorkerPace>): Map<string, WorkerPace> {

@@ -248,8 +248,7 @@ export class BackgroundWork {
     run.listers.set(worker.workerId, nowMs);
     this.#listings += 1;
     const mark = `${this.#epoch}-${this.#listings}`;
-    if (!this.#plannings.has(run))
-      this.#plannings.set(run, { tried: new Set(), candidates: undefined, error: undefined });
+    this.#plannings.getOrInsert(run, { tried: new Set(), candidates: undefined, error: undefined });
     const places = placesOf(job);
     const { name: jobName, bundle, params, options, checksSinks = false, bindsInputs } = job.spec;
     // Bad records are counted in all files. A resume may have added that option.

@@ -278,7 +278,7 @@ export class LogEvents {
     const former = stage.holders?.holderOf(task);
     this.#outputMade(run, stage, task, true);
     if (former !== undefined && former !== stage.holders?.holderOf(task))
-      this.#formerHolders.set(stage, (this.#formerHolders.get(stage) ?? new Set()).add(former));
+      this.#formerHolders.getOrInsert(stage, new Set()).add(former);
   }
 
   #outputFound({ jobId, stage: id, task }: Extract<TableEvent, { type: "outputFound" }>): void {

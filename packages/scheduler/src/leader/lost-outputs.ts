@@ -122,9 +122,7 @@ export class LostOutputs {
       if (run.isMoveProposed || this.#pool.get(workerId)?.serves(run.job) === false) continue;
       const isLost = stage.table.columns.state[output.task] === taskOutputLost || stage.lossesInFlight > 0;
       if (!isLost || run.job.workerOf(stage.table, output.task) !== workerId) continue;
-      const outputs = found.get(jobId) ?? [];
-      found.set(jobId, outputs);
-      outputs.push(output);
+      found.getOrInsert(jobId, []).push(output);
     }
     for (const [jobId, all] of found) {
       for (let from = 0; from < all.length; from += resultsPerCommandMax) {
@@ -150,9 +148,7 @@ export class LostOutputs {
 
   #note(run: JobRun, stage: number, workerId: string, task: number): void {
     const name = `${run.job.id}/${stage}/${workerId}`;
-    const loss = this.#losses.get(name) ?? { run, stage, workerId, tasks: new Set() };
-    loss.tasks.add(task);
-    this.#losses.set(name, loss);
+    this.#losses.getOrInsert(name, { run, stage, workerId, tasks: new Set() }).tasks.add(task);
   }
 }
 

@@ -240,8 +240,7 @@ export class OutputCopies {
   }
 
   #noteOutcome({ source, target }: Order, hasSucceeded: boolean): void {
-    const failures = this.#failures.get(source) ?? new Map();
-    this.#failures.set(source, failures);
+    const failures = this.#failures.getOrInsert(source, new Map());
     const count = failures.get(target.workerId)?.count ?? 0;
     const retryMs = this.#leader.nowMs + backoffMs(copyBackoff, count);
     if (hasSucceeded) failures.delete(target.workerId);

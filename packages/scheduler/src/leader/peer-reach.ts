@@ -82,10 +82,9 @@ export class PeerReach {
     if (reader === holder || pool.get(reader) === undefined || pool.get(holder) === undefined) return;
     if (pool.get(holder)?.reach !== "open") return;
     const name = `${reader}>${holder}`;
-    const pair = this.#pairs.get(name) ?? { reader, holder, reports: 0, latestMs: nowMs };
+    const pair = this.#pairs.getOrInsert(name, { reader, holder, reports: 0, latestMs: nowMs });
     pair.reports += 1;
     pair.latestMs = nowMs;
-    this.#pairs.set(name, pair);
   }
 
   #judge(nowMs: number): void {
@@ -144,8 +143,7 @@ export class PeerReach {
 
   #isNews(reader: string, run: JobRun, { ref, holders }: LocatedOutput): boolean {
     const name = `${ref.stage}/${ref.task}/${ref.attempt}/${ref.epoch}`;
-    const readers = run.unfetched.get(name) ?? new Set();
-    run.unfetched.set(name, readers);
+    const readers = run.unfetched.getOrInsert(name, new Set());
     const isFirst = !readers.has(reader);
     readers.add(reader);
     return isFirst || !this.#dependencies.pool.hasOtherThan(new Set([...readers, ...holders]));

@@ -35,8 +35,7 @@ export class SerialTimes {
       const { job } = run;
       const isCommitting = job.state === "preparing" || job.state === "committing";
       if (job.state !== "running" && !isCommitting) continue;
-      const own = this.#jobs.get(job) ?? { jobMs: 0, commitMs: 0, stages: new Map() };
-      this.#jobs.set(job, own);
+      const own = this.#jobs.getOrInsertComputed(job, () => ({ jobMs: 0, commitMs: 0, stages: new Map() }));
       own.jobMs += passedMs;
       if (run.isRecovering || run.isRunnable || (!isCommitting && run.running === 0)) continue;
       const slots = slotsFor(run, pool);

@@ -80,7 +80,7 @@ export class StorageChecks {
     access.asked.delete(workerId);
     const poll = this.#polls.get(run);
     if (poll !== undefined) {
-      poll.views.set(workerId, [...(poll.views.get(workerId) ?? []), view]);
+      poll.views.getOrInsert(workerId, []).push(view);
       this.#conclude(run, nowMs);
     } else if (access.storage !== undefined) {
       const reason = lateRefusal(view, access.storage.view, !job.workers.includes(workerId));

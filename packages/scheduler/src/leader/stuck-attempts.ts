@@ -11,7 +11,7 @@ import type { LeaderState } from "./leader-state.js";
 export function noteStuck(attempt: AttemptRun, isStuck: boolean, nowMs: number): void {
   const { job: run, stage, id, workerId, stuckSinceMs = nowMs } = attempt;
   attempt.stuckSinceMs = isStuck ? stuckSinceMs : undefined;
-  if (isStuck) stage.stuckOn.set(id.task, (stage.stuckOn.get(id.task) ?? new Set<string>()).add(workerId));
+  if (isStuck) stage.stuckOn.getOrInsert(id.task, new Set()).add(workerId);
   else run.longestStuckMs = Math.max(run.longestStuckMs, nowMs - stuckSinceMs);
 }
 

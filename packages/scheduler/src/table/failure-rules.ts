@@ -212,7 +212,7 @@ function countFetchFailures(
     const reports = (stage.fetchFailures.get(ref.task) ?? 0) + 1;
     stage.fetchFailures.set(ref.task, reports);
     if (reports < fetchFailuresMax) continue;
-    lostByStage.set(stage, [...(lostByStage.get(stage) ?? []), ref.task]);
+    lostByStage.getOrInsert(stage, []).push(ref.task);
   }
   for (const [stage, tasks] of lostByStage) {
     // Count a new round only if the stage was complete. Outputs that are lost while others are being

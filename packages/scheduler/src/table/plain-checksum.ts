@@ -15,8 +15,7 @@ const lists = new WeakMap<readonly unknown[], { readonly sum: Checksum; added: n
 
 /** Like `plainChecksum`, for a long list that only grows. Each item is read once. */
 export function listChecksum(list: readonly unknown[]): string {
-  const known = lists.get(list) ?? { sum: new Checksum(), added: 0 };
-  lists.set(list, known);
+  const known = lists.getOrInsertComputed(list, () => ({ sum: new Checksum(), added: 0 }));
   for (; known.added < list.length; known.added += 1) known.sum.add(list[known.added]);
   return known.sum.digits;
 }
@@ -34,12 +33,10 @@ const summedColumns = new WeakMap<object, Map<string, SummedColumn>>();
  * `owner` are read. So the arrays must be copies of a fixed length, and their items must never be modified.
  */
 export function withColumnChecksums(owner: object, columns: object): object {
-  const known = summedColumns.get(owner) ?? new Map<string, SummedColumn>();
-  summedColumns.set(owner, known);
+  const known = summedColumns.getOrInsert(owner, new Map<string, SummedColumn>());
   const fields = Object.entries(columns).map(([name, items]) => {
     if (!Array.isArray(items) || items.length === 0) return [name, items];
-    const column = known.get(name) ?? { items: [], sum: new Checksum() };
-    known.set(name, column);
+    const column = known.getOrInsertComputed(name, () => ({ items: [], sum: new Checksum() }));
     for (let index = 0; index < items.length; index++) {
       const before = column.items[index] ?? null;
       if (before === items[index]) continue;

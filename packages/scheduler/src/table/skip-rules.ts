@@ -86,8 +86,7 @@ export function skippedPaths(skips: Skips): string[] {
 const parsedDigests = new WeakMap<SkippedRecords, readonly SkipDigest[]>();
 
 function digestsOf(skipped: SkippedRecords): readonly SkipDigest[] {
-  if (!parsedDigests.has(skipped)) parsedDigests.set(skipped, skipDigestsIn(skipped.first[0] ?? ""));
-  return parsedDigests.get(skipped)!;
+  return parsedDigests.getOrInsertComputed(skipped, ({ first }) => skipDigestsIn(first[0] ?? ""));
 }
 
 /** Drops the per-task counts and keeps only the total and the first paths. Call it when the job has ended. */

@@ -140,10 +140,9 @@ export class StageTable {
 
   /** Records a failed attempt. Returns `false` if it was already recorded. */
   recordFailure(id: AttemptId, record: FailureRecord): boolean {
-    const records = this.failures.get(id.task) ?? [];
+    const records = this.failures.getOrInsert(id.task, []);
     if (records.some((known) => known.attempt === id.attempt && known.epoch === id.epoch)) return false;
     records.push(record);
-    this.failures.set(id.task, records);
     this.failedAttempts += 1;
     return true;
   }

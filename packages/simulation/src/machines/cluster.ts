@@ -238,7 +238,7 @@ export class Cluster {
           slowness: () => host.slowness * this.taskLength,
           onAttempt: (executor, task) => {
             this.runs.set(task, (this.runs.get(task) ?? 0) + 1);
-            this.tasksOf.set(host.name, (this.tasksOf.get(host.name) ?? new Set()).add(task));
+            this.tasksOf.getOrInsert(host.name, new Set()).add(task);
             this.#mayCrash(executor);
           },
         }),
@@ -308,7 +308,7 @@ export class Cluster {
     if (held === undefined) return { storage };
     const threads = new Map<string, ReturnType<typeof storage.of>>();
     const of: typeof storage.of = (owner) =>
-      threads.get(owner) ?? threads.set(owner, held.inThread(process, storage.of(owner), owner)).get(owner)!;
+      threads.getOrInsertComputed(owner, () => held.inThread(process, storage.of(owner), owner));
     const files = held.inThread(process, inThisThread(new DiskCalls(this.dataDirOf(host))));
     return { storage: { ...storage, of }, files, fitness: held.fitnessOf(process) };
   }

@@ -116,7 +116,7 @@ class Replacement {
 
   constructor(pairs: readonly (readonly [string, string])[]) {
     this.#byPlace = new Map(pairs);
-    const places = [...this.#byPlace.keys()].sort((a, b) => b.length - a.length).map(escaped);
+    const places = [...this.#byPlace.keys()].sort((a, b) => b.length - a.length).map(RegExp.escape);
     // Match only whole folder names.
     this.#pattern = new RegExp(`(?:${places.join("|")})(?=$|[/\\s"':,;)])`, "g");
   }
@@ -125,10 +125,6 @@ class Replacement {
     if (!text.includes("/")) return text;
     return text.replace(this.#pattern, (place) => this.#byPlace.get(place) ?? place);
   }
-}
-
-function escaped(text: string): string {
-  return text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
 }
 
 /**
