@@ -6,6 +6,8 @@ import { type Commit, LocalTable } from "./local-table.js";
 
 class Load {
   positions: Record<string, string> = {};
+  found: number | undefined;
+  readonly warnings: string[] = [];
   readonly table = new LocalTable(2, { "commit.manifest.min-count-to-merge": "3" });
 
   /** Returns the names of the new files. */
@@ -17,9 +19,12 @@ class Load {
       {
         since: this.positions,
         until,
-        move: ({ key, position }) => position && Object.assign(moved, { [key]: position }),
+        move: ({ key, position, found }) => {
+          if (position) moved[key] = position;
+          this.found = found;
+        },
       },
-      { warn: () => undefined },
+      { warn: ({ text }) => this.warnings.push(text) },
     );
     this.positions = moved;
     return splits.flatMap(({ ranges }) => ranges.map(({ path }) => basename(path))).sort();
@@ -66,7 +71,7 @@ describe.each([
         code: "INPUT_CHANGED",
         message: expect.stringContaining("skipChanges"),
       });
-      expect(await load.run(true)).toEqual([]);
+      expect([await load.run(true), load.warnings.length]).toEqual([[], 1]);
       await load.table.commit({ added: ["later"] });
       expect(await load.run()).toEqual(["later"]);
     });
@@ -86,6 +91,72 @@ describe.each([
 );
 
 describe("newRows()", () => {
+  it("reads each append once, also across a compaction and merged manifests, and counts its rows", async () => {
+    const load = await loaded({ added: ["a"] }, { added: ["b"] });
+    expect([load.found, await load.run(), load.found]).toEqual([4, [], 0]);
+    for (const commit of [
+      { added: ["c"] },
+      { added: ["ac"], removed: ["a", "c"], label: "replace" },
+      { added: ["d"] },
+      { added: ["e"] },
+    ])
+      await load.table.commit(commit);
+    expect([await load.run(), load.found, load.warnings]).toEqual([["c", "d", "e"], 6, []]);
+  });
+
+  it("brings an output that is behind only as far as the others", async () => {
+    const load = await loaded({ added: ["a"] });
+    const behind = load.positions;
+    await load.table.commit({ added: ["b"] });
+    await load.run();
+    const until = load.positions;
+    await load.table.commit({ added: ["c"] });
+    load.positions = behind;
+    expect([await load.run(false, until), await load.run(false, until), await load.run()]).toEqual([
+      ["b"],
+      [],
+      ["c"],
+    ]);
+    expect(await load.run(false, { ...load.positions })).toEqual([]);
+    load.positions = {};
+    expect(await load.run(false, {})).toEqual([]);
+  });
+
+  it.each<[string, RegExp, (table: LocalTable) => unknown]>([
+    [
+      "made anew",
+      /dropped and made anew/,
+      (table) => Object.assign(table.metadata, { "table-uuid": "other" }),
+    ],
+    ["rolled back", /no longer has all snapshots/, (table) => table.rollBack()],
+    [
+      "rolled back and written",
+      /no longer has all snapshots/,
+      (table) => table.rollBack().commit({ added: ["x"] }),
+    ],
+    [
+      "expired beyond the position",
+      /no longer has all snapshots/,
+      async (table) => {
+        for (const name of ["x", "y"]) await table.commit({ added: [name] });
+        table.expire();
+      },
+    ],
+  ])("refuses a table that was %s, even with skipChanges", async (_, words, change) => {
+    const load = await loaded({ added: ["a"] }, { added: ["b"] });
+    await change(load.table);
+    await expect(load.run(true)).rejects.toThrow(words);
+  });
+
+  it("knows a table by its id after it has moved, and keeps the positions of others", async () => {
+    const load = await loaded({ added: ["a"] });
+    const other = JSON.stringify({ uuid: "other", name: "other", id: "1" });
+    load.positions = { "delta x": "5", "iceberg other (other)": other, ...load.positions };
+    await load.table.commit({ added: ["b"] });
+    load.table.metadata = { ...load.table.metadata, location: `${load.table.dir}/moved` };
+    expect([await load.run(), Object.keys(load.positions).length]).toEqual([["b"], 3]);
+  });
+
   it("follows the first rows of a table whose empty snapshot has expired", async () => {
     const load = await loaded({});
     await load.table.commit({ added: ["a"] });

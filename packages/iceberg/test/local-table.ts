@@ -121,6 +121,11 @@ export class LocalTable {
     if (deletes.length > 0) await this.#addDeletes(snapshot, deletes);
   }
 
+  rollBack(): this {
+    this.metadata = { ...this.metadata, "current-snapshot-id": this.table.current!["parent-snapshot-id"]! };
+    return this;
+  }
+
   /** Leaves only the current snapshot, without the id of its parent, as pyiceberg and Nessie do. */
   expire(): void {
     this.metadata = { ...this.metadata, snapshots: [{ ...this.table.current!, "parent-snapshot-id": null }] };
