@@ -16,6 +16,7 @@ import {
 import { jsonOf, type Metadata, type Snapshot } from "../src/format/metadata.js";
 import { Table } from "../src/format/table.js";
 import { NewSnapshot } from "../src/write/new-snapshot.js";
+import type { Replacement } from "../src/write/replaced-files.js";
 
 const folder = temporaryFolder();
 
@@ -24,6 +25,8 @@ export interface Commit {
   readonly removed?: readonly string[];
   /** Files of position deletes. */
   readonly deletes?: readonly string[];
+  /** In place of `removed`. */
+  readonly replacement?: Replacement | undefined;
   readonly label?: string;
   /** Set if it takes over no manifests, and names no parent. */
   readonly replacesTable?: true;
@@ -99,14 +102,18 @@ export class LocalTable {
   }
 
   async commit(
-    { added = [], removed, deletes = [], label, replacesTable }: Commit,
+    { added = [], removed, deletes = [], label, replacesTable, replacement: given }: Commit,
     next: NewSnapshot = this.newSnapshot(added),
   ): Promise<void> {
     if (replacesTable) this.metadata = { ...this.metadata, "current-snapshot-id": -1 };
-    const replacement = removed && {
-      mayBeIn: () => true,
-      includes: ({ file_path: path }: DataFile) => removed.some((name) => path === join(this.dir, name)),
-    };
+    const replacement =
+      removed === undefined
+        ? given
+        : {
+            mayBeIn: () => true,
+            includes: ({ file_path: path }: DataFile) =>
+              removed.some((name) => path === join(this.dir, name)),
+          };
     const notes = label === undefined ? {} : { operation: label };
     const { snapshot } = (await next.after(this.table, await this.manifests(), { replacement, notes })) as {
       readonly snapshot: Snapshot & { readonly "first-row-id"?: number; readonly "added-rows"?: number };
