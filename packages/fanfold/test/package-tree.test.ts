@@ -97,15 +97,11 @@ it("warns of an addon for another version of Node, unless it uses Node-API or ha
   expect(await warningsFor(other, portable)).toBe("");
 });
 
-it("learns a worker's ABI only by asking for it, which clients of 0.5.0 do not", async () => {
+it("learns a worker's platform with its ABI, unless it knows that one", async () => {
   const answerTo = async (...except: string[]): Promise<string | undefined> => {
     const question = { type: "findPackages", packages: [], state: "any", except };
     return (await answerQuestion({ question } as never, {} as never, {} as never)).bytes?.toString();
   };
   const full = ownPlatform() + abiMark + process.versions.modules;
-  expect([await answerTo(), await answerTo(abiMark), await answerTo(abiMark, full)]).toEqual([
-    ownPlatform(),
-    full,
-    undefined,
-  ]);
+  expect([await answerTo(abiMark), await answerTo(abiMark, full)]).toEqual([full, undefined]);
 });

@@ -126,9 +126,9 @@ export class NumberedSink implements RecordSink {
     const file = sink.close();
     const notePath = schemaNotePath(file.path);
     const text = existsSync(notePath) ? readFileSync(notePath, "utf8") : undefined;
-    if (text !== undefined && !this.#notes.has(text)) this.#notes.set(text, text);
+
     if (text !== undefined) rmSync(notePath);
-    this.#written.push({ file, note: text && this.#notes.get(text) });
+    this.#written.push({ file, note: text && this.#notes.getOrInsert(text, text) });
   }
 
   /** Returns the schema that can hold all files; for CSV, that of the first. */

@@ -5,7 +5,7 @@ import { type Compression, compressionOf, decompressedBytes } from "./input-cont
 import type { TextStream } from "./text/text-stream.js";
 
 /** An open input file and the reader of its decompressed bytes. */
-export interface OpenInput {
+export interface OpenInput extends Disposable {
   readonly file: InputFile;
   readonly bytes: ByteReader;
   readonly isCompressed: boolean;
@@ -34,6 +34,7 @@ export async function openRange(range: OpenableRange, isRaw = false): Promise<Op
       bytes: opened.file,
       isCompressed: opened.compression !== undefined,
       close: () => undefined,
+      [Symbol.dispose]: () => undefined,
     };
   }
   return await inputOf(await (range.open ?? openFile)(range), isRaw);
@@ -58,6 +59,7 @@ export async function inputOf(file: InputFile, isRaw: boolean): Promise<OpenInpu
       compression,
       head,
       close,
+      [Symbol.dispose]: close,
     };
   } catch (error) {
     file.close();
@@ -67,10 +69,6 @@ export async function inputOf(file: InputFile, isRaw: boolean): Promise<OpenInpu
 
 /** Returns the first bytes of a file, decompressed; fewer than `bytesMax` only if the file is shorter. */
 export async function beginningOf(range: InputRange, bytesMax: number): Promise<Buffer> {
-  const input = await openRange(range);
-  try {
-    return await new PeekedBytes(input.bytes).peek(bytesMax);
-  } finally {
-    input.close();
-  }
+  using input = await openRange(range);
+  return await new PeekedBytes(input.bytes).peek(bytesMax);
 }

@@ -201,15 +201,11 @@ class FileRecordSource implements RecordSource {
       const { columns } = await lookIntoFile(this.#given, range);
       if (columns !== undefined) checkGuessedColumns(this.#given, columns, range.path);
     }
-    const input = await openRange(range, "as" in reader && reader.archives === undefined);
-    try {
-      if (reader.archives === undefined) yield { path: range.path, batches: () => read(input) };
-      else
-        for await (const file of archivedFiles(input, reader, context.warn))
-          yield file && { path: file.path, batches: () => file.use(read) };
-      await input.file.checkUnchanged();
-    } finally {
-      input.close();
-    }
+    using input = await openRange(range, "as" in reader && reader.archives === undefined);
+    if (reader.archives === undefined) yield { path: range.path, batches: () => read(input) };
+    else
+      for await (const file of archivedFiles(input, reader, context.warn))
+        yield file && { path: file.path, batches: () => file.use(read) };
+    await input.file.checkUnchanged();
   }
 }

@@ -14,8 +14,7 @@ export class WriterMemory {
   constructor(memory: MemoryBudget) {
     this.#memory = memory;
     this.#reservation = memory.open();
-    this.#writers = (openWriters.get(memory) ?? new Set()).add(this);
-    openWriters.set(memory, this.#writers);
+    this.#writers = openWriters.getOrInsert(memory, new Set()).add(this);
   }
 
   /**

@@ -26,7 +26,7 @@ export async function* messageBatches(
   { id, ranges, tombstonesExpireMs }: TopicSplit,
   warn: Warn,
 ): AsyncGenerator<MessageBatch> {
-  const session = await TopicSession.open(reading, true);
+  using session = await TopicSession.open(reading, true);
   const checkId = (): void => {
     if (!isSameTopic(id, session.id))
       throw new FanfoldError(
@@ -35,29 +35,25 @@ export async function* messageBatches(
       );
   };
   const rules = { skipLost: reading.skipLost, warn, tombstonesExpireMs };
-  try {
-    checkId();
-    for (const range of ranges)
-      for await (const stored of committedBatches(session, range, rules)) {
-        const records = recordsOf(stored, session.client);
-        if (records === undefined) {
-          yield tooLarge(stored, range, reading);
-          continue;
-        }
-        const cursor = new MessageCursor(stored, records);
-        for (
-          let batch = nextBatch(cursor, range, reading, warn);
-          batch;
-          batch = nextBatch(cursor, range, reading, warn)
-        )
-          yield batch;
+  checkId();
+  for (const range of ranges)
+    for await (const stored of committedBatches(session, range, rules)) {
+      const records = recordsOf(stored, session.client);
+      if (records === undefined) {
+        yield tooLarge(stored, range, reading);
+        continue;
       }
-    // A fetch names the topic, and not its id.
-    await session.refresh();
-    checkId();
-  } finally {
-    session.close();
-  }
+      const cursor = new MessageCursor(stored, records);
+      for (
+        let batch = nextBatch(cursor, range, reading, warn);
+        batch;
+        batch = nextBatch(cursor, range, reading, warn)
+      )
+        yield batch;
+    }
+  // A fetch names the topic, and not its id.
+  await session.refresh();
+  checkId();
 }
 
 /** Makes each offset of a batch a bad record, so that a job which skips them lists all that it has left out. */

@@ -8,7 +8,7 @@ export interface TopicPosition {
   readonly first: readonly number[];
   /** By partition: the first offset that is not loaded. */
   readonly next: readonly number[];
-  /** By partition: the epoch of the leader that had the offsets before `next`; -1 if unknown. Absent in positions of 0.10.0. */
+  /** By partition: the epoch of the leader that had the offsets before `next`; -1 or absent if unknown. */
   readonly epochs?: readonly number[];
   /** Set for a compacted topic whose tombstones are read. */
   readonly reached?: Reached;

@@ -51,7 +51,7 @@ export class TopicSession {
       await (isPatient ? session.refresh() : session.#describe());
       return session;
     } catch (error) {
-      session.close();
+      session[Symbol.dispose]();
       throw brokerError(error, topic, session.#settings);
     }
   }
@@ -168,7 +168,7 @@ export class TopicSession {
   }
 
   /** Ends all connections at once. Requests that are under way fail. */
-  close(): void {
+  [Symbol.dispose](): void {
     this.#closed.abort();
     for (const connection of this.#opened.splice(0)) {
       connection.close().catch(() => undefined);
@@ -251,6 +251,6 @@ export class TopicSession {
 
 /** Runs the requests of a listing. */
 export async function withTopic<T>(name: TopicName, work: (session: TopicSession) => Promise<T>): Promise<T> {
-  const session = await TopicSession.open(name, false);
-  return await work(session).finally(() => session.close());
+  using session = await TopicSession.open(name, false);
+  return await work(session);
 }

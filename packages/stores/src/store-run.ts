@@ -23,8 +23,7 @@ export class StoreRun {
 
   /** Returns this run's value of `make`, which must be the same function each time. */
   state<T>(make: () => T): T {
-    if (!this.#states.has(make)) this.#states.set(make, make());
-    return this.#states.get(make) as T;
+    return this.#states.getOrInsertComputed(make, () => make()) as T;
   }
 
   /** Drops all states, before the run reads what it has written itself. */

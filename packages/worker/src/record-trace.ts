@@ -29,8 +29,7 @@ export class RecordTrace {
   readonly begin = (note: RowNote): (() => void) => {
     const text = JSON.stringify(note);
     const length = Math.max(slotBytesLeast, 2 ** Math.ceil(Math.log2(Buffer.byteLength(text) + 1)));
-    const free = this.#free.get(length) ?? [];
-    this.#free.set(length, free);
+    const free = this.#free.getOrInsert(length, []);
     const at = free.pop() ?? this.#end;
     this.#end = Math.max(this.#end, at + length);
     this.#write(text, at, length);

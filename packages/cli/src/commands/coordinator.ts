@@ -134,14 +134,9 @@ async function run(options: CoordinatorCommandOptions, joined: Joined | undefine
   const log = await createLog("coordinator", options.json, lines);
   if (warning !== undefined) log.warn({}, warning);
   const signalled = untilSignalled();
-  let fail: (error: Error) => void = () => undefined;
-  const failed = new Promise<never>((_resolve, reject) => {
-    fail = reject;
-  });
-  let onRemoved = (): void => undefined;
-  const removed = new Promise<"removed">((resolve) => {
-    onRemoved = () => resolve("removed");
-  });
+  const { promise: failed, reject: fail } = Promise.withResolvers<never>();
+  const { promise: removed, resolve: tellRemoved } = Promise.withResolvers<"removed">();
+  const onRemoved = (): void => tellRemoved("removed");
   const credentials = new Credentials(options, token, log);
   credentials.watch();
   const { surroundings, expiries } = credentials;

@@ -131,8 +131,7 @@ function show(
 ): string[] {
   const outputs = new Map<string | undefined, { count: number; readonly lines: string[] }>();
   for (const { output, key, value } of written) {
-    const own = outputs.get(output) ?? { count: 0, lines: [] };
-    outputs.set(output, own);
+    const own = outputs.getOrInsert(output, { count: 0, lines: [] });
     own.count += 1;
     if (own.count <= linesMax) own.lines.push(lineOf(key, value, json));
   }

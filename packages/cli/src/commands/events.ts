@@ -64,10 +64,7 @@ interface EventLink {
 }
 
 async function connect(options: EventsOptions, printer: EventPrinter): Promise<EventLink> {
-  let tellLost: (reason: string) => void = () => undefined;
-  const lost = new Promise<string>((resolve) => {
-    tellLost = resolve;
-  });
+  const { promise: lost, resolve: tellLost } = Promise.withResolvers<string>();
   const client = await CoordinatorClient.connect(targetOf(options), {
     onClusterEvents: (more) => printer.print(more),
     onLost: (reason) => tellLost(reason),

@@ -56,10 +56,7 @@ async function live(options: TopOptions): Promise<void> {
 }
 
 function untilStopped(): { readonly promise: Promise<true>; release(): void } {
-  let resolveIt: (value: true) => void = () => undefined;
-  const promise = new Promise<true>((resolve) => {
-    resolveIt = resolve;
-  });
+  const { promise, resolve: resolveIt } = Promise.withResolvers<true>();
   const onKey = (key: Buffer): void => {
     if (key.includes("q") || key.includes(3)) resolveIt(true);
   };

@@ -76,8 +76,7 @@ function commonest(): Distribution {
   return {
     add(value) {
       const identity = identityOf(value);
-      const entry = counts.get(identity) ?? counts.set(identity, { value, count: 0 }).get(identity)!;
-      entry.count += 1;
+      counts.getOrInsert(identity, { value, count: 0 }).count += 1;
     },
     result() {
       const all = [...counts.values()].sort(

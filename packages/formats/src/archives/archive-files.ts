@@ -105,26 +105,22 @@ export async function archiveCuts(
   }: { readonly file: InputRange; readonly wanted: readonly number[]; readonly mayWalk: boolean },
   warn: Warn,
 ): Promise<readonly number[]> {
-  const archive = await openRange(file);
-  try {
-    const stride = Math.ceil((wanted.length + 1) / zipPartsMax);
-    if (isZip(archive.head)) return wanted.filter((_, index) => (index + 1) % stride === 0);
-    if (!mayWalk) return [];
-    const cuts: number[] = [];
-    const choice = await memberChoice(file.path, spec, (warning) => {
-      if (isFirstWarning(file, warning.topic!)) warn(warning);
-    });
-    let [next, count] = [0, 0];
-    for await (const member of tarMembers(archive, spec)) {
-      if (++count % membersPerTurn === 0) await endOfTurn();
-      if (member === undefined) continue;
-      choice.see(member.name);
-      if (next === wanted.length || member.start < wanted[next]!) continue;
-      cuts.push(member.start);
-      while (wanted[next]! <= member.start) next += 1;
-    }
-    return cuts;
-  } finally {
-    archive.close();
+  using archive = await openRange(file);
+  const stride = Math.ceil((wanted.length + 1) / zipPartsMax);
+  if (isZip(archive.head)) return wanted.filter((_, index) => (index + 1) % stride === 0);
+  if (!mayWalk) return [];
+  const cuts: number[] = [];
+  const choice = await memberChoice(file.path, spec, (warning) => {
+    if (isFirstWarning(file, warning.topic!)) warn(warning);
+  });
+  let [next, count] = [0, 0];
+  for await (const member of tarMembers(archive, spec)) {
+    if (++count % membersPerTurn === 0) await endOfTurn();
+    if (member === undefined) continue;
+    choice.see(member.name);
+    if (next === wanted.length || member.start < wanted[next]!) continue;
+    cuts.push(member.start);
+    while (wanted[next]! <= member.start) next += 1;
   }
+  return cuts;
 }

@@ -18,27 +18,23 @@ export async function memberRanges(
   archive: InputRange,
   spec: ArchiveSpec,
 ): Promise<MemberRange[] | undefined> {
-  const input = await openRange(archive, true);
-  try {
-    if (!isZip(input.head)) return undefined;
-    const choice = await memberChoice(archive.path, spec, () => undefined);
-    const members: MemberRange[] = [];
-    for await (const entry of zipEntries(input.file, spec)) {
-      const [name, bytes] = [plainName(entry.name), entry.uncompressedSize];
-      const range = {
-        path: memberPath(archive.path, name),
-        start: 0,
-        end: bytes,
-        fileBytes: bytes,
-        modifiedMs: 0,
-      };
-      if (bytes > 0 && choice.has(name))
-        members.push({ ...range, name, open: (part) => openMember(archive, entry, part) });
-    }
-    return members;
-  } finally {
-    input.close();
+  using input = await openRange(archive, true);
+  if (!isZip(input.head)) return undefined;
+  const choice = await memberChoice(archive.path, spec, () => undefined);
+  const members: MemberRange[] = [];
+  for await (const entry of zipEntries(input.file, spec)) {
+    const [name, bytes] = [plainName(entry.name), entry.uncompressedSize];
+    const range = {
+      path: memberPath(archive.path, name),
+      start: 0,
+      end: bytes,
+      fileBytes: bytes,
+      modifiedMs: 0,
+    };
+    if (bytes > 0 && choice.has(name))
+      members.push({ ...range, name, open: (part) => openMember(archive, entry, part) });
   }
+  return members;
 }
 
 /** Unpacks a member only as far as it is read, and keeps those bytes, because readers go back. */

@@ -72,15 +72,11 @@ export async function openArrow({ file, bytes, head, isCompressed }: OpenInput):
 }
 
 async function streamRows(range: InputRange): Promise<number> {
-  const input = await openRange(range);
-  try {
-    let rows = 0;
-    for await (const message of (await openArrow(input)).messages())
-      if (message.type === "batch") rows += message.rows;
-    return rows;
-  } finally {
-    input.close();
-  }
+  using input = await openRange(range);
+  let rows = 0;
+  for await (const message of (await openArrow(input)).messages())
+    if (message.type === "batch") rows += message.rows;
+  return rows;
 }
 
 /**

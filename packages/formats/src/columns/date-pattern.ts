@@ -172,11 +172,7 @@ export class DatePattern {
   static readonly #known: Map<string, DatePattern> = new Map();
 
   static of(pattern: string): DatePattern {
-    const known = DatePattern.#known.get(pattern);
-    if (known !== undefined) return known;
-    const made = new DatePattern(pattern);
-    DatePattern.#known.set(pattern, made);
-    return made;
+    return DatePattern.#known.getOrInsertComputed(pattern, () => new DatePattern(pattern));
   }
 
   /**

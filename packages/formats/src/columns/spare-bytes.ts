@@ -16,7 +16,5 @@ export function borrowBytes(bytes: number): ArrayBuffer {
 }
 
 export function giveBack(buffer: ArrayBuffer): void {
-  const same = spares.get(buffer.byteLength) ?? [];
-  same.push(new WeakRef(buffer));
-  spares.set(buffer.byteLength, same);
+  spares.getOrInsert(buffer.byteLength, []).push(new WeakRef(buffer));
 }

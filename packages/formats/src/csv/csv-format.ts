@@ -61,28 +61,24 @@ async function rowStartsIn(
   range: InputRange,
   wanted: readonly number[],
 ): Promise<readonly number[]> {
-  const input = await openRange(range);
-  try {
-    const { text, records, first } = await beginTable(reader, input);
-    const { encoding, endsInReturns } = text.form;
-    const hasBytes =
-      encoding === undefined ||
-      encoding.name === "auto" ||
-      (encoding.keepsAscii && encoding.bytesPerCharacter === 1);
-    if (input.isCompressed || endsInReturns || !hasBytes || !RowStarts.canTell(records.style)) return [];
-    const starts = new RowStarts(records.style, first, wanted);
-    input.file.willRead?.([
-      { start: first, end: Math.min(range.fileBytes, (wanted.at(-1) ?? first) + 2 * overreadBytes) },
-    ]);
-    text.goTo(first);
-    const buffer = Buffer.allocUnsafeSlow(scannedAtOnce);
-    while (!starts.isDone) {
-      const count = await text.bytes.read(buffer, 0, buffer.length);
-      if (count === 0 || !starts.take(buffer.subarray(0, count))) break;
-      await setImmediate();
-    }
-    return starts.found;
-  } finally {
-    input.close();
+  using input = await openRange(range);
+  const { text, records, first } = await beginTable(reader, input);
+  const { encoding, endsInReturns } = text.form;
+  const hasBytes =
+    encoding === undefined ||
+    encoding.name === "auto" ||
+    (encoding.keepsAscii && encoding.bytesPerCharacter === 1);
+  if (input.isCompressed || endsInReturns || !hasBytes || !RowStarts.canTell(records.style)) return [];
+  const starts = new RowStarts(records.style, first, wanted);
+  input.file.willRead?.([
+    { start: first, end: Math.min(range.fileBytes, (wanted.at(-1) ?? first) + 2 * overreadBytes) },
+  ]);
+  text.goTo(first);
+  const buffer = Buffer.allocUnsafeSlow(scannedAtOnce);
+  while (!starts.isDone) {
+    const count = await text.bytes.read(buffer, 0, buffer.length);
+    if (count === 0 || !starts.take(buffer.subarray(0, count))) break;
+    await setImmediate();
   }
+  return starts.found;
 }

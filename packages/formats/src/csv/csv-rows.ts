@@ -348,6 +348,6 @@ function positionOf(character: string, text: string, from: number): number {
  * before any other character is data.
  */
 function escapesOf(quote: string): RegExp {
-  const quoted = quote.replace(/[^\w]/, "\\$&");
+  const quoted = RegExp.escape(quote);
   return new RegExp(`\\\\[\\\\\r\n${quoted}]|${quoted}${quoted}`, "g");
 }

@@ -32,12 +32,8 @@ export const jsonReader: FormatReader<JsonSpec> = {
   async cuts(spec, file, wanted) {
     if (spec.at !== undefined) return [];
     if (spec.lines) return wanted;
-    const input = await openRange(file);
-    try {
-      return (await valueLinesOf(input, spec)).isDocument === true ? [] : wanted;
-    } finally {
-      input.close();
-    }
+    using input = await openRange(file);
+    return (await valueLinesOf(input, spec)).isDocument === true ? [] : wanted;
   },
   bigintAdvice: ({ fields }) =>
     fields === undefined ? 'jsonLines({ longNumbers: "round" }) gives rounded numbers instead' : undefined,

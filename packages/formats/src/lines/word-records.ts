@@ -93,8 +93,7 @@ const freshShareMax = 0.8;
 const passedMax = 63;
 
 function classOf(pattern: { readonly source: string; readonly flags: string }): WordClass | undefined {
-  if (!classes.has(pattern)) classes.set(pattern, WordClass.of(pattern));
-  return classes.get(pattern);
+  return classes.getOrInsertComputed(pattern, () => WordClass.of(pattern));
 }
 
 function numberedWords(

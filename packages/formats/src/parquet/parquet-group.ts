@@ -55,8 +55,7 @@ export function groupColumnsOf(
   const columnOf = (tree: SchemaTree): GroupColumn => {
     const { name } = tree.element;
     if (isFlat(tree)) {
-      const own = file.rooms.get(name) ?? takeRooms();
-      file.rooms.set(name, own);
+      const own = file.rooms.getOrInsertComputed(name, () => takeRooms());
       return new FlatColumn(
         name,
         pagesOf([root, tree], (decoder) => new FlatPages(library, decoder, own)),

@@ -16,11 +16,8 @@ export function isAlwaysValid(
   tree: SchemaTree,
   field: ColumnSpec | undefined,
 ): boolean {
-  const known = answers.get(metadata) ?? new Map<string, boolean>();
-  const question = JSON.stringify([tree.path, field]);
-  const isValid = known.get(question) ?? fits(metadata, tree, field);
-  answers.set(metadata, known.set(question, isValid));
-  return isValid;
+  const known = answers.getOrInsert(metadata, new Map());
+  return known.getOrInsertComputed(JSON.stringify([tree.path, field]), () => fits(metadata, tree, field));
 }
 
 function fits(metadata: FileMetaData, tree: SchemaTree, field: ColumnSpec | undefined): boolean {

@@ -214,7 +214,7 @@ function linesBefore(block: LineBlock, { code, details }: FanfoldError): LineBlo
   return { bytes: block.bytes, length, offset: block.offset, isLast: false, putBack: () => undefined };
 }
 
-/** Returns the job's decoding options. Jobs stored by earlier releases lack them for some readers. */
+/** Returns the job's decoding options. Some readers have none. */
 function decodingOf(reader: ReaderSpec): Partial<TextDecoding> {
   return "encoding" in reader || "invalid" in reader || "lineEnd" in reader ? reader : {};
 }

@@ -194,7 +194,7 @@ export async function mergeAll(
 
 /**
  * The result of `merging`. `due` counts the rows that it should have written, and `ownDue` those of them that the job gave.
- * Both are 0 if it has written all rows, and missing in a plan of 0.6.0.
+ * Both are 0 if it has written all rows. A plan that the ledger has stored may lack them.
  */
 type Merged = Omit<MergeCounts, "unchanged"> & { readonly due?: number; readonly ownDue?: number };
 

@@ -381,7 +381,7 @@ export class ValueEncoder {
       throw this.#unsupported(classOf(value), depth, conversionOf(value, this.#path.slice(0, depth)));
     this.#writeFields(tag.valueInstance, stored[0], depth);
     this.#path[depth] = "(toJSON)";
-    // The keys of cached results stay those of 0.7.0, which had no notes.
+    // The keys of cached results are stored, and have no notes.
     this.#write(this.#bufferClass === 0 ? stored[1].slice(0, 4) : stored[1], depth + 1);
   }
 

@@ -271,9 +271,7 @@ export class ExactSums {
     const rests = new Map<number, number[]>();
     for (let i = 0; i < 2 * this.#head[1]!; i += 2) {
       const [entry, value] = [this.#rests[i]!, this.#rests[i + 1]!];
-      const known = rests.get(entry);
-      if (known === undefined) rests.set(entry, [value]);
-      else known.push(value);
+      rests.getOrInsert(entry, []).push(value);
     }
     return rests;
   }

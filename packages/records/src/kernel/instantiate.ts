@@ -29,8 +29,7 @@ export function webAssembly(): Platform | undefined {
  */
 export function instantiate(binary: string, memoryBytes: number, isShared = false): unknown {
   const { Module, Memory, Instance } = webAssembly()!;
-  const module = modules.get(binary) ?? new Module(Buffer.from(binary, "base64"));
-  modules.set(binary, module);
+  const module = modules.getOrInsertComputed(binary, () => new Module(Buffer.from(binary, "base64")));
   const kind = isShared ? { shared: true, maximum: pagesMax } : {};
   let memory: object;
   try {

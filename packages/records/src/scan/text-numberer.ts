@@ -215,8 +215,7 @@ export class TextNumberer {
 
   #cached<T extends ColumnReader | PathScanner>(wanted: object, make: () => T): T {
     const name = JSON.stringify(wanted);
-    if (!this.#readers.has(name)) this.#readers.set(name, make());
-    return this.#readers.get(name) as T;
+    return this.#readers.getOrInsertComputed(name, () => make()) as T;
   }
 
   /**

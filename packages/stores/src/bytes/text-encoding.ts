@@ -72,8 +72,7 @@ const known = new Map<string, TextEncoding | undefined>();
 
 /** Returns the encoding with this name; undefined for UTF-8, which needs no conversion. */
 export function encodingOf(label = "utf-8"): TextEncoding | undefined {
-  if (!known.has(label)) known.set(label, newEncoding(label));
-  return known.get(label);
+  return known.getOrInsertComputed(label, newEncoding);
 }
 
 function newEncoding(label: string): TextEncoding | undefined {

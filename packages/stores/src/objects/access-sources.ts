@@ -24,9 +24,7 @@ export class AccessSources<Source> {
   current(): Source {
     const variables = currentStoreRun()?.variables;
     if (variables === undefined) return this.#sourceFor(liveVariables());
-    const source = this.#ofRuns.get(variables) ?? this.#sourceFor(variables);
-    this.#ofRuns.set(variables, source);
-    return source;
+    return this.#ofRuns.getOrInsertComputed(variables, () => this.#sourceFor(variables));
   }
 
   #sourceFor(given: Variables): Source {

@@ -125,8 +125,7 @@ async function libraryToken(variables: Variables): Promise<Token> {
       lacks: `There are no credentials for Azure here. ${howToAuthorize} For managed and workload identities, service principals and az login, install Azure's library next to fanfold: npm install @azure/identity`,
     };
   try {
-    const credential = credentials.get(variables) ?? new library.DefaultAzureCredential();
-    credentials.set(variables, credential);
+    const credential = credentials.getOrInsertComputed(variables, () => new library.DefaultAzureCredential());
     const { token, expiresOnTimestamp } = await credential.getToken("https://storage.azure.com/.default");
     return { token, expiresMs: expiresOnTimestamp };
   } catch (error) {

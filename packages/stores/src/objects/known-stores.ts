@@ -99,8 +99,9 @@ function isWritable(store: InputStore | ObjectStore): store is ObjectStore {
 
 async function ownStore(scheme: string): Promise<StoreDefinition | undefined> {
   const modules = env[storesVariable] ?? "";
-  const loading = own.get(modules) ?? Promise.all(modules.split(",").filter(Boolean).map(loaded));
-  own.set(modules, loading);
+  const loading = own.getOrInsertComputed(modules, () =>
+    Promise.all(modules.split(",").filter(Boolean).map(loaded)),
+  );
   return (await loading).find((definition) => definition.scheme === scheme);
 }
 

@@ -141,8 +141,7 @@ async function sectionsOf(path: string): Promise<ReadonlyMap<string, Profile>> {
   for (const line of text.split(/\r?\n/)) {
     const [, title] = /^\s*\[\s*([^\]]+?)\s*\]/.exec(line) ?? [];
     if (title !== undefined) {
-      [section, outer] = [sections.get(title) ?? {}, undefined];
-      sections.set(title, section);
+      [section, outer] = [sections.getOrInsert(title, {}), undefined];
     }
     const [, indent = "", key, value = ""] = /^(\s*)(\w+)\s*=\s*(.*?)\s*$/.exec(line) ?? [];
     if (key === undefined) continue;

@@ -39,7 +39,7 @@ async function bytesFor(
       const { packages, state, except } = question;
       if (state !== "any" && (await folders.disk.lacksPackages(packages, cwd)) !== (state === "lacking"))
         return undefined;
-      const platform = ownPlatform() + (except.includes(abiMark) ? abiMark + process.versions.modules : "");
+      const platform = ownPlatform() + abiMark + process.versions.modules;
       return except.includes(platform) ? undefined : Buffer.from(platform);
     }
     case "seesPath":
@@ -49,18 +49,14 @@ async function bytesFor(
       await rm(await folders.heldDir(question.jobId), { recursive: true, force: true });
       return undefined;
     case "readHeld": {
-      const file = await open(await folders.heldDir(question.jobId, question.sha256));
-      try {
-        const { buffer, bytesRead } = await file.read(
-          Buffer.allocUnsafe(chunkBytes),
-          0,
-          chunkBytes,
-          question.offset,
-        );
-        return buffer.subarray(0, bytesRead);
-      } finally {
-        await file.close();
-      }
+      await using file = await open(await folders.heldDir(question.jobId, question.sha256));
+      const { buffer, bytesRead } = await file.read(
+        Buffer.allocUnsafe(chunkBytes),
+        0,
+        chunkBytes,
+        question.offset,
+      );
+      return buffer.subarray(0, bytesRead);
     }
   }
 }

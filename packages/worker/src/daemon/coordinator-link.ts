@@ -227,10 +227,7 @@ export class CoordinatorLink {
 
   #dial(url: string, epoch: number): Visit {
     const { token, surroundings } = this.#options;
-    let end: Visit["end"] = () => undefined;
-    const ended = new Promise<boolean>((resolve) => {
-      end = resolve;
-    });
+    const { promise: ended, resolve: end } = Promise.withResolvers<boolean>();
     const visit: Visit = { url, epoch, ended, end, giveUp: new AbortController(), news: undefined };
     const isCurrent = (): boolean => this.#visit === visit;
     const leave = (reason: string): void => (isCurrent() ? this.#leave(reason) : undefined);

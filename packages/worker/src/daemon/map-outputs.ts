@@ -98,9 +98,7 @@ function listingOf(outputs: readonly (KnownEntry | undefined)[]): Listing {
   const indexes = new Map<string, number>();
   const entries: MapOutputEntry[] = [];
   const indexOf = (holder: MapOutputHolder): number => {
-    const index = indexes.get(holder.workerId) ?? holders.push(holder) - 1;
-    indexes.set(holder.workerId, index);
-    return index;
+    return indexes.getOrInsertComputed(holder.workerId, () => holders.push(holder) - 1);
   };
   for (const known of outputs) {
     if (known === undefined) continue;

@@ -25,9 +25,8 @@ export class SecretMask {
     ]);
     for (const form of forms.filter((each) => each !== "")) {
       const length = Math.min(runChars, form.length);
-      const runs = this.#runs.get(length) ?? new Set();
+      const runs = this.#runs.getOrInsert(length, new Set());
       for (let at = 0; at + length <= form.length; at += 1) runs.add(form.slice(at, at + length));
-      this.#runs.set(length, runs);
     }
   }
 

@@ -33,8 +33,9 @@ export function compactProfile(raw: Profiler.Profile, resolve: FrameResolver): C
   const frameIndexes = new Map<string, number>();
   const add = (parent: number, frame: ProfileFrame): number => {
     const key = JSON.stringify(frame);
-    if (!frameIndexes.has(key)) frameIndexes.set(key, frames.push(frame) - 1);
-    return nodes.push({ parent, frame: frameIndexes.get(key)! }) - 1;
+    return (
+      nodes.push({ parent, frame: frameIndexes.getOrInsertComputed(key, () => frames.push(frame) - 1) }) - 1
+    );
   };
   const rests = new Map<Visited, number>();
   for (const each of tree) {
@@ -43,8 +44,7 @@ export function compactProfile(raw: Profiler.Profile, resolve: FrameResolver): C
       each.index = add(parent?.index ?? 0, resolve(each.node.callFrame));
     else if (!kept.has(parent)) each.index = parent.index;
     else {
-      each.index = rests.get(parent) ?? add(parent.index, restFrame);
-      rests.set(parent, each.index);
+      each.index = rests.getOrInsertComputed(parent, () => add(parent.index, restFrame));
     }
   }
   return {

@@ -31,8 +31,7 @@ export class ExecutorCalls {
     // The folder of a job's files differs between workers, so the fingerprint of a cached step must leave it out.
     useFilesOf(bundlePath);
     const { jobId } = attempt;
-    const resources = this.#resources.get(jobId) ?? new Resources();
-    this.#resources.set(jobId, resources);
+    const resources = this.#resources.getOrInsertComputed(jobId, () => new Resources());
     const series = `${jobStartOf(assignment)} ${formatAttemptId(attempt)}`;
     const names = {
       jobId,

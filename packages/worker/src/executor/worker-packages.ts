@@ -58,9 +58,7 @@ export function withOwnPackages(bundlePath: string): LocatedBundle {
     );
   if (moved.size === 0) return { path: bundlePath, missing, packages };
   // Replace in one pass and the longest first, because a package's folder may be inside that of another.
-  const pattern = [...moved.keys()]
-    .sort((a, b) => b.length - a.length)
-    .map((text) => text.replace(/[\\^$.*|?+()[\]{}]/g, "\\$&"));
+  const pattern = [...moved.keys()].sort((a, b) => b.length - a.length).map(RegExp.escape);
   const text = code.toString().replace(new RegExp(pattern.join("|"), "g"), (old) => moved.get(old)!);
   const path = movedPathOf(bundlePath);
   // Replace the file atomically, because other executors may be reading it.
@@ -89,8 +87,7 @@ const loadedVersions = new Map<string, string>();
  * it has loaded, even if another version is installed later.
  */
 function loadedVersionAt(folder: string): string {
-  if (!loadedVersions.has(folder)) loadedVersions.set(folder, versionAt(folder));
-  return loadedVersions.get(folder)!;
+  return loadedVersions.getOrInsertComputed(folder, versionAt);
 }
 
 function folderOf(wanted: OutsidePackage, missing: string[]): string {

@@ -68,8 +68,7 @@ const answersMax = 1024;
  */
 function rssByPs(pid: number): number {
   if (answersOfPs.size >= answersMax) answersOfPs.clear();
-  const answer = answersOfPs.get(pid) ?? { bytes: 0, isAsked: false };
-  answersOfPs.set(pid, answer);
+  const answer = answersOfPs.getOrInsert(pid, { bytes: 0, isAsked: false });
   if (answer.isAsked) return answer.bytes;
   answer.isAsked = true;
   execFile("ps", ["-o", "rss=", "-p", String(pid)], (_, kilobytes) => {

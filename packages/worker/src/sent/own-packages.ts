@@ -64,7 +64,7 @@ export function ownPlatform(): string {
 }
 
 /**
- * Separates a platform from Node's ABI version, as in `linux-x64-glibc+abi115`. Clients of 0.5.0 would take that for
- * another platform, so a client asks for it by listing the mark itself in the `except` of its question.
+ * Separates a platform from Node's ABI version, as in `linux-x64-glibc+abi115`. A worker of the previous release adds
+ * it only if the `except` of the question lists the mark itself.
  */
 export const abiMark = "+abi";

@@ -94,8 +94,9 @@ export class ArchiveBuilder {
     );
     const pieces = piecesOf(this.files);
     const key = digestOf(Buffer.from(JSON.stringify(this.files)));
-    const digests = hashing.get(key) ?? digestsOf(pieces).finally(() => hashing.delete(key));
-    hashing.set(key, digests);
+    const digests = hashing.getOrInsertComputed(key, () =>
+      digestsOf(pieces).finally(() => hashing.delete(key)),
+    );
     const contents = (await digests).map((digest, at) => ({
       digest,
       async code(): Promise<Uint8Array> {

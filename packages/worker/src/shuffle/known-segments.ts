@@ -68,8 +68,7 @@ export class KnownSegments {
     const byHolder = new Map<SegmentHolder, number>();
     const add = (holder: SegmentHolder): number => {
       const name = `${holder.shuffleUrl} ${holder.isLocal} ${holder.token}`;
-      const index = byName.get(name) ?? holders.push(holder) - 1;
-      byName.set(name, index);
+      const index = byName.getOrInsertComputed(name, () => holders.push(holder) - 1);
       byHolder.set(holder, index);
       return index;
     };

@@ -159,7 +159,7 @@ async function fetchAll(
   for (const entry of wanted) {
     const holder = request.sources.holders[entry.holder];
     const slice = holder?.isLocal === true ? localSlice(entry, partOf, request.memory) : undefined;
-    if (slice === undefined) appendTo(remote, entry.holder, entry);
+    if (slice === undefined) remote.getOrInsert(entry.holder, []).push(entry);
     else {
       slices.push(slice);
       request.onLocal?.(slice);
@@ -199,12 +199,6 @@ function isOwnFileError(thrown: unknown): boolean {
     !(thrown instanceof FanfoldError) &&
     /^(?:open|write|close)$/.test((thrown as NodeJS.ErrnoException | undefined)?.syscall ?? "")
   );
-}
-
-function appendTo<K, V>(map: Map<K, V[]>, key: K, value: V): void {
-  const known = map.get(key);
-  if (known === undefined) map.set(key, [value]);
-  else known.push(value);
 }
 
 /** Returns the segment's slice on this machine; `undefined` if it must be fetched. */
