@@ -23,7 +23,12 @@ export function planHere(code: Compiled, hints: PlanHints, earlier?: Plan): Plan
 
 /** The hash of the build needs no upkeep, unlike a version number. Only one switch changes the steps. */
 function ownPlanner(): string {
-  return `${engineBuild()}${isSwitchedOff("split-distinct") ? " without split-distinct" : ""}`;
+  try {
+    return `${engineBuild()}${isSwitchedOff("split-distinct") ? " without split-distinct" : ""}`;
+  } catch {
+    // An application that is packed for Spark has no executor, whose file names the build. Nor does it plan a job twice.
+    return "packed";
+  }
 }
 
 /** Checks that a task's stage refers to the steps of this code. @throws `PlanOutdated`, `PLAN_DIFFERS` */
