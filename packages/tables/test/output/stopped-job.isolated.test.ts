@@ -1,9 +1,11 @@
 /** A run looks for a job that was killed in its commit before it starts any task. */
 import { describe, expect, test } from "vitest";
 import { checkDestination, checkStoppedJob, type PublishRequest, publish } from "../../src/index.js";
+import { releaseLock } from "../../src/output/updates/output-lock.js";
 import { finishCommittedJob } from "../../src/output/updates/stopped-job.js";
 import { nightlyJob, rowsIn } from "../table-updates.js";
-import { deadOwner, entriesOf, places, siteWith } from "./places.js";
+import { pauses } from "./pauses.js";
+import { deadOwner, entriesOf, liveOwner, outOnDisk, places, put, siteWith } from "./places.js";
 
 const origin = { asked: "inbox", names: [["inbox"]], found: "tue" };
 const appendOf = (other: object) =>
@@ -52,5 +54,37 @@ describe.each(places)("a killed job %s", (_, newOut) => {
       await finishCommittedJob(out);
       expect(entriesOf(out).filter((name) => name.startsWith("sales/day=mon/"))).toHaveLength(files);
     }
+  });
+});
+
+describe("a run that cannot tell whether it repeats the live holder of the lock", () => {
+  const next = appendOf({ found: "tue and wed" }).basis;
+
+  async function held() {
+    const site = await siteWith(outOnDisk(), "a");
+    const renew = async (nonce: string) =>
+      site.lock.swap(
+        "a",
+        JSON.stringify({ jobId: "a", owner: liveOwner, after: [], nonce }),
+        await site.lock.read(),
+      );
+    await renew("");
+    await put(site.out, { _SUCCESS: { jobId: "a", mode: "append", origin } });
+    return { site, renew };
+  }
+
+  test("warns after 20 seconds of silence, and refuses after a minute", async () => {
+    const [{ site }, warnedAtMs] = [await held(), [] as number[]];
+    const warn = () => void warnedAtMs.push(pauses.totalMs);
+    await expect(checkStoppedJob(site.out, { ...next, warn })).rejects.toThrow("--recover undo=a");
+    expect([warnedAtMs, pauses.totalMs]).toEqual([[20_000], 60_000]);
+  });
+
+  test.each(["renews", "releases"])("goes on as soon as that job %s the lock", async (how) => {
+    const { site, renew } = await held();
+    pauses.onPause = () =>
+      pauses.totalMs === 1_000 && (how === "renews" ? renew("again") : releaseLock(site, "a"));
+    await checkStoppedJob(site.out, next);
+    expect(pauses.totalMs).toBe(1_000);
   });
 });
