@@ -781,15 +781,9 @@ importers:
 
   packages/tables:
     dependencies:
-      '@fanfold/delta':
-        specifier: workspace:^
-        version: link:../delta
       '@fanfold/formats':
         specifier: workspace:^
         version: link:../formats
-      '@fanfold/iceberg':
-        specifier: workspace:^
-        version: link:../iceberg
       '@fanfold/job':
         specifier: workspace:^
         version: link:../job
@@ -843,12 +837,18 @@ importers:
       '@fanfold/dataflow':
         specifier: workspace:^
         version: link:../dataflow
+      '@fanfold/delta':
+        specifier: workspace:^
+        version: link:../delta
       '@fanfold/formats':
         specifier: workspace:^
         version: link:../formats
       '@fanfold/history':
         specifier: workspace:^
         version: link:../history
+      '@fanfold/iceberg':
+        specifier: workspace:^
+        version: link:../iceberg
       '@fanfold/job':
         specifier: workspace:^
         version: link:../job

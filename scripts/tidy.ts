@@ -103,9 +103,9 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** The packages of these kinds are built on `tables`, so only its registry may load them, and only on demand. */
+/** The packages of these kinds are built on `tables`. Only their registry may name them, which loads them on demand. */
 const tableKinds: readonly string[] = ["delta", "iceberg"];
-const tableRegistry = "packages/tables/src/kinds/known-tables.ts";
+const tableRegistry = "packages/worker/src/table-kinds.ts";
 /**
  * The folders of large packages, from top to bottom: a file imports from its own folder, from those below, and from the
  * root, which belongs to all. That holds for types too.
@@ -295,7 +295,7 @@ function checkSizes(file: string, text: string): void {
 }
 
 function checkArrows(file: string, text: string, packageName: string): void {
-  const allowed = file === tableRegistry ? [...arrows["tables"]!, ...tableKinds] : arrows[packageName];
+  const allowed = file === tableRegistry ? ["tables", ...tableKinds] : arrows[packageName];
   if (allowed === undefined) {
     breaches.push(`${file}: package "${packageName}" is not in the layer table`);
     return;

@@ -4,10 +4,13 @@
  */
 
 import { warningOf } from "@fanfold/job";
+import { registerTableKinds } from "@fanfold/worker";
 import { printWarning } from "./display/print-warning.js";
 import { errorText } from "./error-text.js";
 import { ExitError, exitCodeOf } from "./exit-codes.js";
 import { createProgram } from "./program.js";
+
+registerTableKinds();
 
 // A closed pipe, as in `fanfold … | head`, is not an error.
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {

@@ -55,7 +55,7 @@ export const tableCode: TableCode = {
     return (await Snapshot.of(tableRoot(out, name))).hasTransaction(transactionOf(jobId));
   },
 
-  committer: async (destination) => (await import("./delta-committer.js")).deltaCommitter(destination),
+  output: async (...given) => new (await import("./delta-output.js")).DeltaOutput(...given),
 
   merge: async (...given) => (await import("./run-phase.js")).runPhase(...given),
 };

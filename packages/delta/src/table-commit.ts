@@ -1,10 +1,16 @@
-/** A job's commit to one Delta table. */
+/**
+ * A job's commit to one Delta table.
+ *
+ * Its files are in the table under names with the job's id. The commit creates the next log file, which only one writer can do. A
+ * `txn` action with the job's id records it. No file that a commit could list is ever deleted, so a worker that was presumed dead
+ * cannot commit files that are gone.
+ */
 
 import { FanfoldError } from "@fanfold/job";
-import { type Files, filesAt, inParallel, type StagedFile } from "@fanfold/stores";
-import type { AfterStep, PublishRequest } from "@fanfold/tables";
+import { type Files, filesAt, inParallel, type ManifestFile, type StagedFile } from "@fanfold/stores";
+import type { AfterStep, CommitMeans, PublishRequest, TableCommit, TableFile } from "@fanfold/tables";
 import { type AddAction, entryOf, logFolder, versionName } from "./actions.js";
-import { addedFile } from "./added-file.js";
+import { addedFile, partitionValuesOf } from "./added-file.js";
 import { isCheckpointDue, writeCheckpoint } from "./checkpoint.js";
 import { rowsOf } from "./replaced-rows.js";
 import type { Snapshot } from "./snapshot.js";
@@ -14,20 +20,11 @@ import { checkTextLengths } from "./text-lengths.js";
 import { checkWrittenForms } from "./written-forms.js";
 
 const footersAtATime = 64;
-/**
- * The maximum number of tries to commit. Each lost race means that another writer has committed, so only a
- * continuously written table approaches this limit.
- */
-const triesMax = 200;
 
 interface Change {
   readonly target: TableTarget;
   readonly snapshot: Snapshot;
-  /** The paths of the job's files in the table. */
-  readonly names: readonly string[];
   readonly request: PublishRequest;
-  /** Set in place of `names` if the job's rows are merged by key. */
-  readonly merge: TableMerge | undefined;
 }
 
 /** @throws `OUTPUT_UNWRITABLE` for a store in which two jobs could both write the same version */
@@ -38,60 +35,77 @@ export async function writableLogOf(root: string): Promise<Files> {
   throw new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: root } });
 }
 
-export class TableCommit {
+export class DeltaCommit implements TableCommit {
+  readonly progress: TableCommit["progress"];
   readonly #change: Change;
-  readonly #added: readonly AddAction[];
-  readonly #log: Files;
+  #added: readonly AddAction[] | undefined;
+  /** Set if the job's rows are merged by key. */
+  #merge: TableMerge | undefined;
+  #log: Files | undefined;
   /** The log entry for the version after the snapshot's. */
   #entry: StagedFile | undefined;
 
-  private constructor(change: Change, added: readonly AddAction[], log: Files) {
+  constructor(change: Change, progress: TableCommit["progress"]) {
     this.#change = change;
-    this.#added = added;
-    this.#log = log;
+    this.progress = progress;
   }
 
-  /** Checks the job's files, and prepares the log entry without changing the table. The caller must `discard` the result. */
-  static async staged(change: Change): Promise<TableCommit> {
-    const { root, partitions, forms } = change.target;
-    const added = await inParallel(change.names, footersAtATime, (name) =>
-      addedFile(root, name, partitions, forms),
-    );
-    await checkWrittenForms(root, forms, added);
-    await checkTextLengths(change.snapshot, added);
-    const commit = new TableCommit(change, added, await writableLogOf(root));
-    commit.#entry = await commit.#stage();
-    return commit;
-  }
-
-  /** Whether the table already has the job's rows, and so gets no new version. */
+  /** Whether a merge changes no row, so that the table gets no new version. */
   get #isSkipped(): boolean {
-    const { target, snapshot, request, merge } = this.#change;
-    return merge?.isEmpty === true && target.needsNoCommit(snapshot, request);
+    const { target, snapshot, request } = this.#change;
+    return this.#merge?.isEmpty === true && target.needsNoCommit(snapshot, request);
   }
 
-  /** Creates the next version. A writer that loses the race for it reads the new commits, and tries again. */
-  async write(
-    isJobOpen: () => Promise<boolean>,
-    afterStep: AfterStep,
-    onDoubt: (root: string) => void,
-  ): Promise<void> {
+  async prepare(files: readonly TableFile[]): Promise<readonly ManifestFile[]> {
     const { target, snapshot, request } = this.#change;
-    if (this.#isSkipped) return;
-    const isCommitted = (): Promise<boolean> => target.isDone(snapshot, request);
-    for (let tries = 0; !(await isCommitted()); tries += 1) {
-      if (tries === triesMax) throw new Error(`other writers committed first ${triesMax} times`);
-      this.#entry ??= await this.#stage();
-      if (!(await isJobOpen())) throw new Error("the job was discarded before its commit");
-      const version = snapshot.version + 1;
-      await this.#entry.create(`${versionName(version)}.json`, () => onDoubt(snapshot.root));
-      await this.discard();
-      afterStep(`write version ${version} of ${snapshot.root}`);
-      // Read only up to the version that was just written, so that its checkpoint is written even if other
-      // writers have committed since.
-      await snapshot.update(version).catch(unlessAbsent);
-      if (!(await isCommitted())) await snapshot.update();
-    }
+    target.checkPartition(files.map(({ name }) => name));
+    await target.checkLosses(
+      snapshot,
+      files.map(({ name, records }) => ({
+        partitionValues: partitionValuesOf(name, target.partitions, target.forms),
+        rows: records,
+      })),
+    );
+    const merge = await mergeOf(this.#change);
+    await merge?.check(snapshot);
+    for (const warning of merge?.warnings ?? []) request.warn?.(warning);
+    return merge?.listed ?? [];
+  }
+
+  async stage(files: readonly TableFile[]): Promise<void> {
+    const { target, snapshot, request } = this.#change;
+    this.#merge ??= await mergeOf(this.#change);
+    this.#added ??= await this.#checked(
+      await inParallel(files, footersAtATime, ({ name }) =>
+        addedFile(target.root, name.slice(target.prefix.length), target.partitions, target.forms),
+      ),
+    );
+    this.#log ??= await writableLogOf(target.root);
+    await target.check(snapshot);
+    target.checkForms(snapshot);
+    await target.checkLosses(
+      snapshot,
+      this.#added.map((file) => ({ ...file, rows: rowsOf(file) })),
+    );
+    const merged = await this.#merge?.changeOf(snapshot);
+    if (merged !== undefined) await this.#checked(merged.added);
+    const actions = target.actions(snapshot, merged ?? { added: this.#added, removed: [] }, request);
+    this.#entry = await this.#log.stage(entryOf(actions));
+  }
+
+  async send({ onDoubt, afterStep }: CommitMeans): Promise<boolean> {
+    const { target, snapshot, request } = this.#change;
+    if (this.#isSkipped) return true;
+    const version = snapshot.version + 1;
+    await this.#entry!.create(`${versionName(version)}.json`, onDoubt);
+    await this.discard();
+    afterStep(`write version ${version} of ${snapshot.root}`);
+    // Read only up to the version that was just written, so that its checkpoint is written even if other
+    // writers have committed since.
+    await snapshot.update(version).catch(unlessAbsent);
+    if (await target.isDone(snapshot, request)) return true;
+    await snapshot.update();
+    return target.isDone(snapshot, request);
   }
 
   async discard(): Promise<void> {
@@ -99,51 +113,41 @@ export class TableCommit {
     this.#entry = undefined;
   }
 
-  /** Does what is optional after the commit: removes the unused files of a merge, and writes a checkpoint if one is due. */
-  async finish(afterStep: AfterStep): Promise<void> {
-    const { target, snapshot, request, merge } = this.#change;
-    // What cannot be removed is left to a vacuum.
-    if (target.hasCommit(snapshot, request.jobId)) await merge?.removeUnused(snapshot).catch(() => undefined);
-    if (this.#isSkipped || !isCheckpointDue(snapshot)) return;
-    await writeCheckpoint(snapshot, this.#log, target.table.writer.table!.vacuumMs).catch((error: Error) =>
-      request.warn?.({
-        code: "UPKEEP_INCOMPLETE",
-        text: `version ${snapshot.version} of ${snapshot.root} is committed, but its checkpoint could not be written: ${error.message}`,
-      }),
-    );
-    afterStep(`write a checkpoint of ${snapshot.root}`);
-  }
-
-  /** Removes the files of a merge without a commit. While the job's staging exists, another try may need them to merge again. */
-  async removeSkipped(): Promise<void> {
-    if (this.#isSkipped) await this.#change.merge!.removeUnused(this.#change.snapshot).catch(() => undefined);
-  }
-
-  /** Compacts and vacuums the table, if the job asks for that. */
-  async keepUp(afterStep: AfterStep): Promise<void> {
-    const { target, snapshot, request } = this.#change;
+  /** Removes the unused files of a merge, writes a checkpoint if one is due, and compacts and vacuums if the job asks for that. */
+  async finish(_files: readonly TableFile[], afterStep: AfterStep): Promise<void> {
+    if (this.progress === "done") return;
+    const [{ target, snapshot, request }, isSkipped] = [this.#change, this.#isSkipped];
     const options = target.table.writer.table!;
+    // What cannot be removed is left to a vacuum.
+    if (isSkipped || target.hasCommit(snapshot, request.jobId))
+      await this.#merge?.removeUnused(snapshot).catch(() => undefined);
+    if (!isSkipped && isCheckpointDue(snapshot)) {
+      await writeCheckpoint(snapshot, this.#log!, options.vacuumMs).catch((error: Error) =>
+        request.warn?.({
+          code: "UPKEEP_INCOMPLETE",
+          text: `version ${snapshot.version} of ${snapshot.root} is committed, but its checkpoint could not be written: ${error.message}`,
+        }),
+      );
+      afterStep(`write a checkpoint of ${snapshot.root}`);
+    }
     if (!options.compacts && options.vacuumMs === undefined) return;
     const { keepUp, vacuumIdle } = await import("./upkeep.js");
-    if (!this.#isSkipped) await keepUp(snapshot, options, request, afterStep);
+    if (!isSkipped) await keepUp(snapshot, options, request, afterStep);
     else if (options.vacuumMs !== undefined) await vacuumIdle(target.root, options.vacuumMs, request.warn);
   }
 
-  async #stage(): Promise<StagedFile> {
-    const { target, snapshot, request, merge } = this.#change;
-    await target.check(snapshot);
-    target.checkForms(snapshot);
-    await target.checkLosses(
-      snapshot,
-      this.#added.map((file) => ({ ...file, rows: rowsOf(file) })),
-    );
-    const files = (await merge?.changeOf(snapshot)) ?? { added: this.#added, removed: [] };
-    if (merge !== undefined) {
-      await checkWrittenForms(target.root, target.forms, files.added);
-      await checkTextLengths(snapshot, files.added);
-    }
-    return this.#log.stage(entryOf(target.actions(snapshot, files, request)));
+  async #checked(added: readonly AddAction[]): Promise<readonly AddAction[]> {
+    const { target, snapshot } = this.#change;
+    await checkWrittenForms(target.root, target.forms, added);
+    await checkTextLengths(snapshot, added);
+    return added;
   }
+}
+
+async function mergeOf({ target, request }: Change): Promise<TableMerge | undefined> {
+  return target.isMerged
+    ? (await import("./table-merge.js")).TableMerge.of(request, target.table)
+    : undefined;
 }
 
 /**

@@ -50,8 +50,7 @@ export const tableCode: TableCode = {
     return table !== undefined && hasCommit(table, jobId);
   },
 
-  catalog: {
-    output: (table, destination) => new IcebergOutput(table, destination),
-    sink: (writer, fileStem, memory) => new TableSink(writer, fileStem, memory),
-  },
+  output: async (table, destination) => new IcebergOutput(table, destination),
+
+  sink: (writer, fileStem, memory) => new TableSink(writer, fileStem, memory),
 };

@@ -50,12 +50,13 @@ export function isIdle(basis: Basis | undefined): boolean {
   return basis?.isRepeat === true || (basis?.load !== undefined && basis.load.from === basis.load.to);
 }
 
-/** The version of a table that the job merges into, or reads and writes; -1 if the table does not exist. */
+/** The state of a table that the job merges into, or reads and writes. */
 export interface TableBasis {
   readonly root: string;
+  /** The number of its latest commit; -1 if it has none. */
   readonly version: number;
   readonly isRead: boolean;
-  /** For a table in a catalog, which has no version: the id of its snapshot. `root` is then the folder of its data files. */
+  /** For a table in a catalog: the id of its snapshot. `root` is then the folder of its data files. */
   readonly snapshot?: string;
 }
 

@@ -32,7 +32,6 @@ export {
 } from "./kinds/merge-columns.js";
 export { mergePortOf, tableRowChecks } from "./kinds/merge-port.js";
 export {
-  abortPublication,
   checkDestination,
   commitPublication,
   preparePublication,
@@ -43,20 +42,21 @@ export { type Advance, advanceSource } from "./kinds/source-positions.js";
 export { splitsOfSource } from "./kinds/source-splits.js";
 export { type SourceFiles, withStagedSources, writeSourceFile } from "./kinds/staged-source.js";
 export type { KnownSplits, SplitOptions, Table, TableInput } from "./kinds/table.js";
-export type {
-  CatalogOutput,
-  CommitMeans,
-  LoggedColumn,
-  MergeStep,
-  MergingJob,
-  TableCode,
+export {
+  type CommitMeans,
+  type LoggedColumn,
+  type MergeStep,
+  type MergingJob,
+  registerKinds,
+  type TableCode,
+  type TableCommit,
+  type TableFile,
+  type TableOutput,
 } from "./kinds/table-code.js";
 export { descriptionIn, formsIn, withTableForms, writerIn } from "./kinds/table-forms.js";
 export { provideInputFiles, taskPorts } from "./kinds/task-ports.js";
 export {
-  type Committer,
   type Destination,
-  type OutputState,
   tableRoot,
 } from "./output/committer.js";
 export { checkDeliverable, deliverOutputs, localValues } from "./output/delivered-outputs.js";
@@ -69,7 +69,6 @@ export {
 } from "./output/destination.js";
 export { confined, isConfined } from "./output/disk/confined-path.js";
 export { heldFilesOf, heldPrefix, holdFiles, isHeld } from "./output/disk/held-files.js";
-export { outputExists } from "./output/disk/output-target.js";
 export { notOwnOutput } from "./output/disk/own-output.js";
 export { RunFolder } from "./output/disk/run-folders.js";
 export {
@@ -81,21 +80,17 @@ export {
 } from "./output/disk/staging.js";
 export { hasStagingMark, markStaging, probeMarksAt } from "./output/disk/staging-mark.js";
 export { makeTemporaryFolder } from "./output/disk/temporary-folder.js";
-export { folderMarks, publicationOf } from "./output/file-committer.js";
 export { valuesLocation } from "./output/objects/object-staging.js";
 export { uploadOutputs } from "./output/objects/uploaded-attempt.js";
-export type { NewFiles, OutputSite } from "./output/output-site.js";
 export type { AfterStep, PublishRequest, WinningFile, WinningTask } from "./output/publish-request.js";
-export { manifestOf, placedExtension } from "./output/publish-request.js";
+export { placedExtension } from "./output/publish-request.js";
 export { recordsFileOf } from "./output/published-names.js";
-export { filesOf, type ShortManifest, shortManifest } from "./output/short-manifest.js";
+export type { ShortManifest } from "./output/short-manifest.js";
 export { checkSingleFile, publishSingleFile, stageSingleFiles } from "./output/single-file.js";
-export { removeAbandoned } from "./output/updates/abandoned-jobs.js";
 export { withEarlierForms } from "./output/updates/earlier-forms.js";
 export { currentLockWaits } from "./output/updates/output-lock.js";
 export { limitsLosses, outsideError, PartitionRows } from "./output/updates/replaced-partitions.js";
 export { checkStoppedJob } from "./output/updates/stopped-job.js";
-export { TableUpdate } from "./output/updates/table-update.js";
 export { firstRows } from "./survey/first-rows.js";
 export { guessReader, type SkipLimits } from "./survey/guess-reader.js";
 export { guessStream } from "./survey/guess-stream.js";

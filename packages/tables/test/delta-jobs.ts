@@ -23,6 +23,7 @@ import {
   tableOf,
   type WinningTask,
 } from "../src/index.js";
+import "./table-kinds.js";
 
 const folder = temporaryFolder();
 

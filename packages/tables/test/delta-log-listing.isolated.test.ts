@@ -9,6 +9,7 @@ import { isCheckpointLate, writeCheckpoint } from "../../delta/src/checkpoint.js
 import { Snapshot } from "../../delta/src/snapshot.js";
 import { hasPython } from "../../formats/test/python.js";
 import { logPath, newPath, python } from "./delta-oracle.js";
+import "./table-kinds.js";
 
 const s3 = await SimulatedS3.start();
 beforeAll(() => {

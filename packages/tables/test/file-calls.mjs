@@ -42,7 +42,8 @@ export function interceptFiles(root, around) {
 
 if (workerData?.phase !== undefined) {
   const { phase, root } = workerData;
-  const { commitPublication } = await import("../dist/index.js");
+  const { commitPublication, registerKinds } = await import("../dist/index.js");
+  registerKinds({ delta: () => import("../../delta/dist/index.js") });
   let left = 0;
   const block = (name, paths) => {
     parentPort.postMessage({ name, paths });

@@ -12,6 +12,7 @@ import { listInputFiles, sizeOfFiles } from "../src/input/input-files.js";
 import { openBasis } from "../src/kinds/job-basis.js";
 import { listSplits } from "../src/kinds/job-splits.js";
 import { surveyInput } from "../src/survey/survey-input.js";
+import "./table-kinds.js";
 
 let s3: SimulatedS3;
 const row = '{"a":1}\n';

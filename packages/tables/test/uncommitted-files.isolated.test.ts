@@ -8,6 +8,7 @@ import { temporaryFolder } from "../../formats/test/files.js";
 import type { ListOptions } from "../src/input/file-finder.js";
 import { listInputFiles } from "../src/input/input-files.js";
 import { surveyInput } from "../src/survey/survey-input.js";
+import "./table-kinds.js";
 
 const folder = temporaryFolder();
 const tid = (id: number, task = 0): string => `part-0000${task}-tid-${id}-ab-1-1-c000.csv`;

@@ -54,5 +54,6 @@ export { type OutputService, outputService, publishOutput } from "./storage/outp
 export { type Publication, publishAll } from "./storage/publish-all.js";
 export { serveStorage } from "./storage/serve-storage.js";
 export { storageInThisThread } from "./storage/storage-calls.js";
+export { registerTableKinds } from "./table-kinds.js";
 export type { WorkerEvent, WorkerInside, WorkerStatus, WorkerWatcher } from "./watcher.js";
 export type { WorkerDependencies } from "./worker-options.js";

@@ -14,9 +14,12 @@ import {
 import type { ChainInput } from "@fanfold/planner";
 import { copiedVariables, currentRunToken, forgetDownloads, inStoreRun, urlLikeHint } from "@fanfold/stores";
 import { RunFolder } from "@fanfold/tables";
+import { registerTableKinds } from "@fanfold/worker";
 import { fullDiskAdvice } from "./full-disk-advice.js";
 import { RunWarnings } from "./run-warnings.js";
 import { type TakenInput, takeInputs } from "./taken-input.js";
+
+registerTableKinds();
 
 export const chainOptions: OptionNames<ChainOptions> = {
   signal: ["abortSignal"],

@@ -18,11 +18,13 @@ import {
 } from "@fanfold/planner";
 import { inStoreRunAt, resolveLocation, type StoreRun } from "@fanfold/stores";
 import { guessReader, makeTemporaryFolder, type SkipLimits, withTableFields } from "@fanfold/tables";
-import { loadExport } from "@fanfold/worker";
+import { loadExport, registerTableKinds } from "@fanfold/worker";
 import { warnCaller } from "../process-warnings.js";
 import { changesWithTime, earlierPaths, guessFromLatest } from "./earlier-paths.js";
 import { fileList, type GivenInputs } from "./given-inputs.js";
 import { withMappedStacks } from "./mapped-stacks.js";
+
+registerTableKinds();
 
 interface Code {
   readonly jobFile: string;

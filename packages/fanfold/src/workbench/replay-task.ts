@@ -10,9 +10,11 @@ import { decodeValue, type SinkFactory } from "@fanfold/records";
 import { journalsAt } from "@fanfold/reuse";
 import { stageLabel } from "@fanfold/scheduler";
 import { combinedAsBefore, taskPorts } from "@fanfold/tables";
-import { loadDefinition, resolveParams } from "@fanfold/worker";
+import { loadDefinition, registerTableKinds, resolveParams } from "@fanfold/worker";
 import type { ReplayedJob } from "../client/fetch-job.js";
 import { splitsOfInputs } from "./input-splits.js";
+
+registerTableKinds();
 
 export interface ReplayOptions {
   /** `map`, `reduce`, `sample`, the stage's number, or the name of a pipeline's step. */

@@ -10,12 +10,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { catalogScheme, FanfoldError, type OutputTable, type TableBasis } from "@fanfold/job";
 import { ServiceError } from "@fanfold/stores";
 import {
-  type CatalogOutput,
   type CommitMeans,
   type Destination,
   limitsLosses,
   type PublishRequest,
-  type WinningFile,
+  type TableCommit,
+  type TableFile,
+  type TableOutput,
 } from "@fanfold/tables";
 import { Catalog, type Commit, refusal } from "../catalog/catalog.js";
 import { contents, type DataFile } from "../format/manifests.js";
@@ -27,8 +28,6 @@ import { folderIn } from "./table-layout.js";
 import { jobNote, latestJobsOf, TableTarget } from "./table-target.js";
 import { filesOfTasks, removeTaskManifests } from "./task-manifests.js";
 
-/** Each lost race means that another writer has committed, so only a continuously written table approaches this limit. */
-const triesMax = 200;
 /** The number of conflicts in a row after which a table that has not changed is given up. */
 const stuckTriesMax = 5;
 const pauseMsMax = 1_000;
@@ -36,9 +35,12 @@ const pauseMsMax = 1_000;
 /** Ends a request's retries, because the table must be looked at again. */
 class Overtaken extends Error {}
 
-export class IcebergOutput implements CatalogOutput {
+export class IcebergOutput implements TableOutput {
   readonly place: string;
+  readonly folder: undefined;
   readonly #target: TableTarget;
+  /** Set once the table was seen to have the job's rows. */
+  #isDone = false;
 
   constructor(table: OutputTable, destination: Destination) {
     this.#target = new TableTarget(table, destination);
@@ -53,18 +55,22 @@ export class IcebergOutput implements CatalogOutput {
     });
   }
 
-  state(read: readonly string[]): ReturnType<CatalogOutput["state"]> {
+  state(read: readonly string[]): ReturnType<TableOutput["state"]> {
     return asOutput(async () => {
       const table = await this.#load();
       const state = this.#target.stateIn(table);
       const mark = state && { mark: state };
       if (table === undefined) return { ...mark };
-      const snapshot = table.current && { snapshot: idOf(table.current) };
+      const { current } = table;
+      const snapshot = current && {
+        version: Number(current["sequence-number"] ?? 0),
+        snapshot: idOf(current),
+      };
       return { ...mark, table: { ...this.#basisOf(folderIn(table, "data"), read), ...snapshot } };
     });
   }
 
-  open(read: readonly string[]): ReturnType<CatalogOutput["open"]> {
+  open(read: readonly string[]): ReturnType<TableOutput["open"]> {
     return asOutput(async () => {
       const table = await this.#created();
       const [layout, isVended] = [this.#target.layoutIn(table), await Catalog.current().vends(this.place)];
@@ -73,45 +79,60 @@ export class IcebergOutput implements CatalogOutput {
     });
   }
 
-  prepare(request: PublishRequest, files: readonly WinningFile[]): Promise<void> {
-    return this.#unlessDone(request, async (table) => {
-      this.#target.checkUnchanged(table);
-      if (request.partition !== undefined) checkInPartition(table, request, await this.#filesOf(files));
-      if (!limitsLosses(request)) return;
-      const added = await this.#filesOf(files);
-      checkLosses(table, request, {
-        added,
-        removed: await filesReplacedBy(table, replacementOf(table, request, added)!),
-      });
-    });
+  async begin(request: PublishRequest): Promise<TableCommit> {
+    const { metadataFolder, uuid } = this.#target.written;
+    const id = createHash("sha256").update(`${uuid} ${request.jobId}`).digest().readBigUInt64BE() >> 1n;
+    let table = await asOutput(() => this.#existing());
+    let [tries, stuckTries] = [0, 0];
+    let own: { readonly added: readonly DataFile[]; readonly snapshot: NewSnapshot } | undefined;
+    let staged: Commit;
+    this.#isDone = this.#target.isDone(table, request);
+    return {
+      progress: this.#isDone ? "done" : "due",
+      prepare: (files) =>
+        this.#unlessDone(request, () => this.#checkFiles(table, request, files)).then(() => []),
+      stage: (files) =>
+        this.#unlessDone(request, async () => {
+          const added = own?.added ?? (await this.#filesOf(files));
+          own ??= { added, snapshot: new NewSnapshot(id, added, metadataFolder) };
+          staged = await this.#commitFor(table, { ...own, request });
+        }),
+      send: (means) =>
+        this.#unlessDone(request, async () => {
+          const conflict = await this.#send(table, staged, means);
+          this.#isDone = conflict === undefined;
+          means.afterStep(`commit to ${this.place}`);
+          if (conflict === undefined) return;
+          await sleep(Math.random() * Math.min(pauseMsMax, 10 * 2 ** ++tries));
+          const next = await this.#existing();
+          stuckTries = stateOf(next) === stateOf(table) ? stuckTries + 1 : 0;
+          if (stuckTries === stuckTriesMax) throw refusal(this.place, "changed", conflict);
+          table = next;
+          this.#isDone = this.#target.isDone(table, request);
+        }).then(() => this.#isDone),
+      // What cannot be removed is left to the catalog's upkeep.
+      finish: (files) =>
+        removeTaskManifests(
+          metadataFolder,
+          files.map(({ sha256 }) => sha256),
+        ).catch(() => undefined),
+    };
   }
 
-  async commit(request: PublishRequest, files: readonly WinningFile[], means: CommitMeans): Promise<void> {
-    const { metadataFolder, uuid } = this.#target.written;
-    await this.#unlessDone(request, async (first) => {
-      const added = await this.#filesOf(files);
-      const id = createHash("sha256").update(`${uuid} ${request.jobId}`).digest().readBigUInt64BE() >> 1n;
-      const snapshot = new NewSnapshot(id, added, metadataFolder);
-      let [table, stuckTries] = [first, 0];
-      for (let tries = 1; !this.#target.isDone(table, request); tries += 1) {
-        const commit = await this.#commitFor(table, { snapshot, added, request });
-        means.afterStep(`write the manifests of ${this.place}`);
-        const conflict = await this.#send(table, commit, means);
-        means.afterStep(`commit to ${this.place}`);
-        if (conflict === undefined) return;
-        await sleep(Math.random() * Math.min(pauseMsMax, 10 * 2 ** tries));
-        const next = await this.#existing();
-        stuckTries = stateOf(next) === stateOf(table) ? stuckTries + 1 : 0;
-        if (tries === triesMax || stuckTries === stuckTriesMax)
-          throw refusal(this.place, "changed", conflict);
-        table = next;
-      }
+  /** The catalog is not asked again, because `#unlessDone` has just done that, and it may be what has failed. */
+  async isDone(): Promise<boolean> {
+    return this.#isDone;
+  }
+
+  async #checkFiles(table: Table, request: PublishRequest, files: readonly TableFile[]): Promise<void> {
+    this.#target.checkUnchanged(table);
+    if (request.partition !== undefined) checkInPartition(table, request, await this.#filesOf(files));
+    if (!limitsLosses(request)) return;
+    const added = await this.#filesOf(files);
+    checkLosses(table, request, {
+      added,
+      removed: await filesReplacedBy(table, replacementOf(table, request, added)!),
     });
-    // What cannot be removed is left to the catalog's upkeep.
-    await removeTaskManifests(
-      metadataFolder,
-      files.map(({ sha256 }) => sha256),
-    ).catch(() => undefined);
   }
 
   async #commitFor(
@@ -173,11 +194,11 @@ export class IcebergOutput implements CatalogOutput {
   }
 
   /** Returns the error if the commit must be built again on a later state. */
-  async #send(table: Table, commit: Commit, { isJobOpen, onDoubt }: CommitMeans): Promise<Error | undefined> {
-    const checkIsOpen = async (): Promise<void> => {
-      if (!(await isJobOpen())) throw new Error("the job was discarded before its commit");
-    };
-    await checkIsOpen();
+  async #send(
+    table: Table,
+    commit: Commit,
+    { checkIsOpen, onDoubt }: CommitMeans,
+  ): Promise<Error | undefined> {
     try {
       await Catalog.current().commit(this.place, commit, async () => {
         onDoubt();
@@ -201,22 +222,21 @@ export class IcebergOutput implements CatalogOutput {
   }
 
   /** Ignores a failure if the table has the job's rows afterwards: an answer was lost, or another worker was faster. */
-  #unlessDone(request: PublishRequest, work: (table: Table) => Promise<void>): Promise<void> {
-    return asOutput(async () => {
-      const table = await this.#existing();
-      if (this.#target.isDone(table, request)) return;
-      await work(table).catch(async (error: unknown) => {
-        const now = await this.#load().catch(() => undefined);
-        if (now === undefined || !this.#target.isDone(now, request)) throw error;
-      });
+  async #unlessDone(request: PublishRequest, work: () => Promise<void>): Promise<void> {
+    if (this.#isDone) return;
+    await asOutput(work).catch(async (error: unknown) => {
+      const now = await this.#load().catch(() => undefined);
+      this.#isDone ||= now !== undefined && this.#target.isDone(now, request);
+      if (!this.#isDone) throw error;
     });
   }
 
+  /** Returns the basis of a table without snapshots. */
   #basisOf(root: string, read: readonly string[]): TableBasis {
     return { root, version: -1, isRead: read.includes(catalogScheme + this.place) };
   }
 
-  #filesOf(files: readonly WinningFile[]): Promise<DataFile[]> {
+  #filesOf(files: readonly TableFile[]): Promise<DataFile[]> {
     return filesOfTasks(
       this.#target.written.metadataFolder,
       files.map(({ sha256 }) => sha256),

@@ -8,6 +8,7 @@ import { Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import { Worker } from "node:worker_threads";
 import { FanfoldError, type JobLog } from "@fanfold/job";
+import { registerTableKinds } from "@fanfold/worker";
 import { type Address, encodeBlock, readBlocks, type WrittenBlock } from "../blocks.js";
 import { formatLine } from "../engine-lines.js";
 import { JobFolder } from "../job-folder.js";
@@ -15,6 +16,8 @@ import { childPart, serveParent } from "./child-task.js";
 import { probe } from "./probe.js";
 import { runProgram } from "./run-program.js";
 import { isStreamingPart, runStreaming } from "./streaming.js";
+
+registerTableKinds();
 
 const parentCheckMs = 1_000;
 /** They let `fanfold_task.py` tell an error from a crash. */

@@ -15,7 +15,7 @@ import type { Destination, OutputState } from "../output/committer.js";
 import { publicationError } from "../output/destination.js";
 import { finishCommittedJob } from "../output/updates/stopped-job.js";
 import { type KeyState, keyStateOf, type RunKey } from "./key-state.js";
-import { committerOf } from "./known-tables.js";
+import { committerOf } from "./publish.js";
 import type { TableInput } from "./table.js";
 
 export interface BasisRequest extends Omit<Destination, "out"> {
@@ -84,9 +84,7 @@ export async function openBasis(request: BasisRequest): Promise<JobBasis> {
   );
   const writesTables = out !== null && request.tables !== undefined && !isDry;
   const committer = writesTables ? await committerOf({ ...request, out }) : undefined;
-  descriptions.push(...((await committer?.describe?.().catch(asOutputError)) ?? []));
-  const hasBasis =
-    load !== undefined || committer?.open !== undefined || state.tables.length + descriptions.length > 0;
+  const hasBasis = load !== undefined || state.tables.length + descriptions.length > 0;
   // Inputs must be at least as new as the basis, and as the files that the code of a source has written.
   if (hasBasis || sources.some(({ reader }) => reader.kind === "source")) forgetEarlyListings();
   const decide = async (key: RunKey | undefined): Promise<KeyState> => {
@@ -103,17 +101,14 @@ export async function openBasis(request: BasisRequest): Promise<JobBasis> {
     async end(listed = request.key) {
       const { isRepeat, ...key } = await decide(listed);
       if (isRepeat && !isDry) return { tables: [], sinks: [], isRepeat };
-      if (!hasBasis) return request.key && { tables: [], sinks: [], ...key };
       const step = await load?.end(isDry).catch(asOutputError);
       if (step !== undefined && step.load.from === step.load.to) await committer?.maintain?.();
       const opened = await committer?.open?.(readRootsOf(request)).catch(asOutputError);
       const created = opened?.tables.filter(({ root }) => !state.tables.some((each) => each.root === root));
-      return {
-        tables: [...state.tables, ...(created ?? [])],
-        sinks: [...descriptions, ...(opened?.sinks ?? [])],
-        ...key,
-        ...step,
-      };
+      const tables = [...state.tables, ...(created ?? [])];
+      const described = [...descriptions, ...(opened?.sinks ?? [])];
+      if ((step ?? request.key) === undefined && tables.length + described.length === 0) return undefined;
+      return { tables, sinks: described, ...key, ...step };
     },
   };
 }

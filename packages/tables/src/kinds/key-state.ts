@@ -41,7 +41,7 @@ export function keyStateOf(
         ? `${place} was rolled back, and it is unknown whether that has undone the key ${JSON.stringify(key)}. ${ways} add ${recoverWith("all")}.`
         : `${place} has the key ${JSON.stringify(key)} from a job named ${twin}, with the same inputs and parameters, so ${run.name} adds nothing. ${ways} give each job keys or a parameter of its own.`;
     if (!isConfirmed) throw new FanfoldError("OUTPUT_CONFLICT", message, { details: { path: place } });
-    adopted.push({ output, mark: 1 });
+    adopted.push({ output, mark: digest });
   }
   const haveKey = marks.filter(({ mark }) => mark !== 0).length + adopted.length;
   return {

@@ -5,7 +5,7 @@ import { tableRoot } from "../output/committer.js";
 import { publicationError, siteOf } from "../output/destination.js";
 import { cleanUp } from "../output/updates/abandoned-jobs.js";
 import { releaseLock } from "../output/updates/output-lock.js";
-import { codeOf } from "./known-tables.js";
+import { codeOf } from "./table-code.js";
 
 /** Returns the places in `out` that commit on their own: each table with a log, and the plain files together. @throws `OUTPUT_UNWRITABLE` */
 export async function endKilledJob(

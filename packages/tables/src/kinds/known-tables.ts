@@ -1,24 +1,18 @@
-/**
- * Chooses the implementation of a table for reading, and its committer for writing. This is the only place
- * that makes these choices. The code of a kind is loaded only when a job uses it.
- */
+/** Chooses the implementation of a table for reading. It recognizes and measures a table with a log without loading the code of its kind. */
 
 import type { RecordSourceLimits } from "@fanfold/formats";
-import { type InputSpec, isInCatalog, type OutputOptions, type TableKind } from "@fanfold/job";
+import type { InputSpec, OutputOptions, TableKind } from "@fanfold/job";
 import type { RecordSource } from "@fanfold/records";
 import { filesIn } from "@fanfold/stores";
 import { earlyLogs } from "../input/early-listings.js";
 import { sizeOfFiles } from "../input/input-files.js";
-import type { Committer, Destination } from "../output/committer.js";
-import { fileCommitter } from "../output/file-committer.js";
 import { fileTable } from "./file-table.js";
 import { sourceTable } from "./source-table.js";
 import { stagedTable } from "./staged-source.js";
 import type { Table, TableInput } from "./table.js";
-import type { TableCode } from "./table-code.js";
+import { codeOf } from "./table-code.js";
 
 interface KnownKind {
-  load(): Promise<{ readonly tableCode: unknown }>;
   /** Whether a path names such a table. It is asked of every input whose reader is guessed. */
   isAt(path: string): Promise<boolean> | boolean;
   /** Estimates the size of an input on the client. */
@@ -30,11 +24,9 @@ interface KnownKind {
 
 const kinds: Readonly<Record<TableKind["kind"], KnownKind>> = {
   iceberg: {
-    load: () => import("@fanfold/iceberg"),
     isAt: (path) => /(?:^|[/\\])v?\d+(?:-[\w-]+)?(?:\.gz)?\.metadata\.json(?:\.gz)?$/.test(path),
   },
   delta: {
-    load: () => import("@fanfold/delta"),
     async isAt(path) {
       const folder = `${path.replace(/\/$/, "")}/_delta_log`;
       // Ignore errors, because an object store may refuse to list a path below the name of a file.
@@ -46,10 +38,6 @@ const kinds: Readonly<Record<TableKind["kind"], KnownKind>> = {
     statistics: ({ inputs }, asksStores) => sizeOfFiles(inputs, asksStores),
   },
 };
-
-export async function codeOf({ kind }: Pick<TableKind, "kind">): Promise<TableCode> {
-  return (await kinds[kind].load()).tableCode as TableCode;
-}
 
 /** Returns the kind of the table at a path; undefined for plain files. */
 export async function kindAt(path: string): Promise<TableKind["kind"] | undefined> {
@@ -77,14 +65,6 @@ export function tableOf(input: TableInput): Table {
     }),
     describe: async (split, request) => (await loaded()).describe(split, request),
   };
-}
-
-export async function committerOf(destination: Destination): Promise<Committer> {
-  const tables = destination.tables ?? [];
-  if (tables.some(({ writer }) => isInCatalog(writer)))
-    return (await import("./catalog-committer.js")).catalogCommitter(destination, { codeOf, committerOf });
-  const kind = tables.find(({ writer }) => writer.table)?.writer.table;
-  return kind === undefined ? fileCommitter(destination) : (await codeOf(kind)).committer!(destination);
 }
 
 /** Returns why the existing tables of a job would refuse it, as far as this machine can read them. It changes nothing. */

@@ -1,9 +1,8 @@
 /** Connects the stages of a merge to their table. The phases are loaded only when a task runs one. */
 import { isFields } from "@fanfold/formats";
 import type { OutputOptions } from "@fanfold/job";
-import { codeOf } from "./known-tables.js";
 import { MergeColumns } from "./merge-columns.js";
-import type { MergeStep } from "./table-code.js";
+import { codeOf, type MergeStep } from "./table-code.js";
 import { writerIn } from "./table-forms.js";
 
 /** It matches `MergePort` of `dataflow`. */

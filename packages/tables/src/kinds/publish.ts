@@ -1,19 +1,25 @@
-/** Checks a destination and publishes to it, through the committer for its kind of table. */
+/** Checks a destination and publishes to it. */
 
 import { FanfoldError, isErrorObject } from "@fanfold/job";
 import { isMissing, isReplaced } from "@fanfold/stores";
 import type { Committer, Destination } from "../output/committer.js";
 import { prepareDestination, publicationError, siteOf } from "../output/destination.js";
+import { fileCommitter } from "../output/file-committer.js";
 import type { AfterStep, PublishRequest } from "../output/publish-request.js";
 import type { ShortManifest } from "../output/short-manifest.js";
 import { isAppend } from "../output/updates/commit-rules.js";
 import { decisionOf, noteDecision, receiptOf } from "../output/updates/decided-commit.js";
 import { checkNotOvertaken } from "../output/updates/overtaken-job.js";
-import { committerOf } from "./known-tables.js";
 
 /** Another worker can interrupt a phase once at each of its own steps. An object that is really lost fails every try. */
 const triesMax = 6;
 const receiptName = "result";
+
+/** A job that writes only plain files does not load the code for tables. */
+export async function committerOf(destination: Destination): Promise<Committer> {
+  if (!destination.tables?.some(({ writer }) => writer.table)) return fileCommitter(destination);
+  return (await import("./table-committer.js")).tableCommitter(destination);
+}
 
 /**
  * Runs before any task: cleans up after killed jobs, and fails if the job could not publish to `out`.
@@ -141,9 +147,4 @@ async function runPhase(
 
 function isChangedObject(error: unknown): boolean {
   return isMissing(error) || isReplaced(error) || (isErrorObject(error) && isChangedObject(error.cause));
-}
-
-/** Removes what a job has prepared. Idempotent. @throws `OUTPUT_UNWRITABLE` */
-export async function abortPublication(destination: Destination, jobId: string): Promise<void> {
-  await (await committerOf(destination)).abort(jobId);
 }

@@ -1,10 +1,33 @@
-/** The interface of a kind of table with a transaction log. Each has a package of its own, which `known-tables.ts` loads on demand. */
+/** The interface of a kind of table with a transaction log. Each has a package of its own, which is loaded on demand. */
 import type { StoredPart } from "@fanfold/formats";
-import type { OutputMark, OutputOptions, OutputTable, Split, TableBasis, WriterSpec } from "@fanfold/job";
+import type {
+  OutputMark,
+  OutputOptions,
+  OutputTable,
+  Split,
+  TableBasis,
+  TableKind,
+  WriterSpec,
+} from "@fanfold/job";
 import type { MemoryBudget, RecordSink } from "@fanfold/records";
-import type { Committer, Destination } from "../output/committer.js";
-import type { AfterStep, PublishRequest, WinningFile } from "../output/publish-request.js";
+import type { ManifestFile } from "@fanfold/stores";
+import type { Destination } from "../output/committer.js";
+import type { AfterStep, PublishRequest } from "../output/publish-request.js";
 import type { Table, TableInput } from "./table.js";
+
+type Loaders = Readonly<Record<TableKind["kind"], () => Promise<{ readonly tableCode: TableCode }>>>;
+
+let loaders: Loaders | undefined;
+
+/** The packages of the kinds are built on this one, so a package above them must name them. */
+export function registerKinds(all: Loaders): void {
+  loaders = all;
+}
+
+export async function codeOf({ kind }: Pick<TableKind, "kind">): Promise<TableCode> {
+  if (loaders === undefined) throw new Error(`${kind}() was used before registerTableKinds()`);
+  return (await loaders[kind]()).tableCode;
+}
 
 export interface TableCode {
   table(input: TableInput): Omit<Table, "statistics">;
@@ -13,10 +36,9 @@ export interface TableCode {
   /** Returns why an existing table would refuse a job now; nothing if it is missing or cannot be read. */
   misfits(out: string, table: OutputTable, options: OutputOptions): Promise<readonly string[]>;
   hasCommit(out: string, table: OutputTable, jobId: string): Promise<boolean>;
-  /** Set for a kind whose tables are folders of the output. It commits all outputs that are not in a catalog. */
-  readonly committer?: (destination: Destination) => Promise<Committer>;
-  /** Set for a kind that `isInCatalog`. */
-  readonly catalog?: CatalogCode;
+  output(table: OutputTable, destination: Destination): Promise<TableOutput>;
+  /** Set for a kind whose tasks write straight into the table's own storage. The sink's own file only describes their rows. */
+  readonly sink?: (writer: WriterSpec, fileStem: string, memory: MemoryBudget | undefined) => RecordSink;
   /** Set for a kind that can merge rows by key. It runs one phase in one task. */
   readonly merge?: (job: MergingJob, step: MergeStep, task: never) => Promise<void>;
 }
@@ -49,30 +71,50 @@ export interface MergeStep {
   readonly writer: WriterSpec;
 }
 
-export interface CatalogCode {
-  output(table: OutputTable, destination: Destination): CatalogOutput;
-  /** Writes a task's rows straight into the table's storage. The sink's own file only describes them. */
-  sink(writer: WriterSpec, fileStem: string, memory: MemoryBudget | undefined): RecordSink;
-}
-
-/** One table of a catalog that a job writes. Each method is idempotent, and two workers may run it at once. */
-export interface CatalogOutput {
+/** One table that a job writes. Two workers may run any method at once, and may repeat it. */
+export interface TableOutput {
   /** Names the table in messages. */
   readonly place: string;
+  /** The prefix of the table's files in the job's output, into which the committer moves them. Undefined for a kind with a `sink`. */
+  readonly folder: string | undefined;
   /** Fails if the job could not commit. It changes nothing. */
   check(): Promise<void>;
-  /** Returns the job's mark if it has a load or a key, and the table's basis if it exists. @param read the paths of the tables that the job reads */
+  /** Returns the job's mark if it has a load or a key, and the table's basis if the job needs it. @param read the paths of the tables that the job reads */
   state(read: readonly string[]): Promise<{ readonly table?: TableBasis; readonly mark?: OutputMark }>;
-  /** Creates the table unless it exists. Returns its basis, as if it had no rows, and what tasks must know to write it. */
-  open(read: readonly string[]): Promise<{ readonly table: TableBasis; readonly description: string }>;
-  /** Does all that may fail before any output commits. */
-  prepare(request: PublishRequest, files: readonly WinningFile[]): Promise<void>;
-  commit(request: PublishRequest, files: readonly WinningFile[], means: CommitMeans): Promise<void>;
+  /** Returns what tasks must know to write the table. A kind that must create it first also returns the basis of an empty table. */
+  open(
+    read: readonly string[],
+  ): Promise<{ readonly table?: TableBasis; readonly description: string | undefined }>;
+  /** Runs in place of the commit if the job has no new files. It only warns of a failure. */
+  maintain?(): Promise<void>;
+  /** Loads the table for one phase of the commit. */
+  begin(request: PublishRequest): Promise<TableCommit>;
+  /** Whether the table has the job's rows, although a step of the commit has failed. */
+  isDone(request: PublishRequest): Promise<boolean>;
+}
+
+/** A file that a task has written for a table. In a `folder`, its name is relative to the job's output. */
+export type TableFile = Pick<ManifestFile, "name" | "records" | "sha256">;
+
+/** A job's change of one table, on the state that was last loaded. `table-committer.ts` calls the methods in this order. */
+export interface TableCommit {
+  /** `done`: the table has the job's rows, so only `finish` is called. `empty`: the job changes nothing, and leaves no record. */
+  readonly progress: "due" | "empty" | "done";
+  /** Does all that may fail before any output commits. Returns the files that a merge adds, for the job's result. */
+  prepare(files: readonly TableFile[]): Promise<readonly ManifestFile[]>;
+  /** Builds the commit without changing the table. */
+  stage(files: readonly TableFile[]): Promise<void>;
+  /** Commits, unless the table has changed. Returns false if it has loaded a later state, for which the commit must be staged again. */
+  send(means: CommitMeans): Promise<boolean>;
+  /** Removes a staged commit that was not sent. */
+  discard?(): Promise<void>;
+  /** Does what is optional, after all outputs have committed. */
+  finish(files: readonly TableFile[], afterStep: AfterStep): Promise<void>;
 }
 
 export interface CommitMeans {
-  /** False once the job has ended. No commit may be sent then. */
-  isJobOpen(): Promise<boolean>;
+  /** Fails once the job has ended. Call it before a request is repeated. */
+  checkIsOpen(): Promise<void>;
   /** Call it if a commit was sent without an answer, and may still arrive. */
   onDoubt(): void;
   readonly afterStep: AfterStep;

@@ -1,4 +1,4 @@
-/** The interface that each kind of table implements. `known-tables.ts` lists the implementations. */
+/** The interface that each kind of table implements. `known-tables.ts` chooses among the implementations. */
 
 import type { RecordSourceLimits } from "@fanfold/formats";
 import type { InputSpec, ScanRequest, Split } from "@fanfold/job";

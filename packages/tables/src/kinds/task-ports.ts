@@ -18,9 +18,9 @@ import {
 import type { InternalWriterSpec, RecordSource, SinkFactory } from "@fanfold/records";
 import { keepingRun } from "@fanfold/stores";
 import { givenRecordsAt } from "./given-records.js";
-import { codeOf, createRecordSource } from "./known-tables.js";
+import { createRecordSource } from "./known-tables.js";
 import { sampledSource } from "./sampled-source.js";
-import type { CatalogCode } from "./table-code.js";
+import { codeOf, type TableCode } from "./table-code.js";
 
 interface FileTask {
   readonly program:
@@ -50,7 +50,7 @@ export function taskPorts(
   provideInputFiles();
   const { reader, scan } = program.kind === "map" ? program : { ...textLines(), scan: {} };
   const sinks = createSinkFactory();
-  let catalog: CatalogCode | undefined;
+  let placing: TableCode | undefined;
   const skipsMalformed = skipBadRecords > 0;
   // With `--skip-bad-records`, do not pass the filter to the reader, because all bad records must be read,
   // counted and saved.
@@ -70,17 +70,17 @@ export function taskPorts(
     sinks: {
       ...sinks,
       load(writers) {
-        const kind = writers.map(catalogKindOf).find(Boolean);
+        const kind = writers.map(placingKindOf).find(Boolean);
         if (kind === undefined) return sinks.load?.(writers);
         return Promise.all([codeOf(kind), sinks.load?.(writers)]).then(([code]) => {
-          catalog = code.catalog;
+          placing = code;
         });
       },
       writeEmpty: (writer, ...rest) =>
-        catalogKindOf(writer) ? undefined : sinks.writeEmpty?.(writer, ...rest),
+        placingKindOf(writer) ? undefined : sinks.writeEmpty?.(writer, ...rest),
       open: (writer, fileStem, memory) =>
-        catalogKindOf(writer)
-          ? catalog!.sink(writer as WriterSpec, fileStem, memory)
+        placingKindOf(writer)
+          ? placing!.sink!(writer as WriterSpec, fileStem, memory)
           : sinks.open(
               infersHeader(writer) || infersTypes(writer)
                 ? Object.assign({ notesSchema: true }, writer)
@@ -92,7 +92,7 @@ export function taskPorts(
   };
 }
 
-/** Without a description, as in a trial, the rows go to a plain file. */
-function catalogKindOf(writer: InternalWriterSpec): TableKind | undefined {
+/** Returns the kind of a table that has a `sink`. Without a description, as in a trial, the rows go to a plain file. */
+function placingKindOf(writer: InternalWriterSpec): TableKind | undefined {
   return "table" in writer && writer.table?.description !== undefined ? writer.table : undefined;
 }

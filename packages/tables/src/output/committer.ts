@@ -29,9 +29,7 @@ export interface Committer {
   check(): Promise<void>;
   /** @param read the paths of the tables that the job reads */
   state(read: readonly string[]): Promise<OutputState>;
-  /** Returns what tasks must know to write each output whose table has forms of its own. */
-  describe?(): Promise<Basis["sinks"]>;
-  /** Creates the missing tables of a catalog, and returns what tasks must know of each. It runs once the inputs have been accepted. */
+  /** Returns what tasks must know of each table, and creates those that they need. It runs once the inputs have been accepted. */
   open?(read: readonly string[]): Promise<Pick<Basis, "tables" | "sinks">>;
   /** Runs in place of the commit if the job has no new files. It only warns of a failure. */
   maintain?(): Promise<void>;
@@ -42,6 +40,4 @@ export interface Committer {
   prepare(request: PublishRequest, afterStep: AfterStep): Promise<ShortManifest>;
   /** Makes the prepared files visible. */
   commit(request: PublishRequest, afterStep: AfterStep): Promise<ShortManifest>;
-  /** Removes what the job has prepared. Afterwards no worker can commit the job. */
-  abort(jobId: string): Promise<void>;
 }

@@ -4,7 +4,7 @@ import { twinOf } from "@fanfold/records";
 import { isInStore, manifestName, outputStoreOf, pendingName } from "@fanfold/stores";
 import type { NamedMark } from "../input/unmarked-outputs.js";
 import type { Committer, Destination } from "./committer.js";
-import { discardDestination, siteOf } from "./destination.js";
+import { siteOf } from "./destination.js";
 import { Publication } from "./disk/publication.js";
 import { statesOfFolders } from "./folder-marks.js";
 import type { OutputSite } from "./output-site.js";
@@ -54,7 +54,6 @@ export function fileCommitter(destination: Destination): Committer {
     state: async () => ({ tables: [], marks: await folderMarks(destination) }),
     prepare: async (request, afterStep) => (await protocol(request, afterStep)).prepare(),
     commit: async (request, afterStep) => (await protocol(request, afterStep)).commit(),
-    abort: async (jobId) => discardDestination(destination.out, jobId),
   };
 }
 

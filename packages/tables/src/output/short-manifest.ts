@@ -21,7 +21,9 @@ export interface ShortManifest extends Omit<Manifest, "files" | "replaces"> {
   readonly files: readonly (ManifestFile | TableEntry)[];
 }
 
-export async function shortManifest(parts: AsyncIterable<ManifestPart>): Promise<ShortManifest> {
+export async function shortManifest(
+  parts: AsyncIterable<ManifestPart> | Iterable<ManifestPart>,
+): Promise<ShortManifest> {
   const named: ManifestFile[] = [];
   const tables = new Tables();
   let last: ManifestPart = {};
@@ -34,6 +36,13 @@ export async function shortManifest(parts: AsyncIterable<ManifestPart>): Promise
   const { replaces: _, ...manifest } = last as Manifest;
   if (tables.files <= namedFilesMax) return { ...manifest, files: named };
   return { ...manifest, files: [...named.filter(({ name }) => !isOfMany(name)), ...tables.entries()] };
+}
+
+export function manifestWith(
+  request: PublishRequest,
+  files: readonly ManifestFile[],
+): Promise<ShortManifest> {
+  return shortManifest([{ ...manifestOf(request), files }]);
 }
 
 /** Returns the manifest of a job that has published a whole output, without what later updates have added. */

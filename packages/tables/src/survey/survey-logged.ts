@@ -2,8 +2,8 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { type ColumnSpec, declaredColumnsOf, isInCatalog, type ReaderSpec } from "@fanfold/job";
-import { codeOf, kindAt } from "../kinds/known-tables.js";
-import type { LoggedColumn } from "../kinds/table-code.js";
+import { kindAt } from "../kinds/known-tables.js";
+import { codeOf, type LoggedColumn } from "../kinds/table-code.js";
 import { fieldOf } from "./cell-types.js";
 import { type FieldGuess, readerOf, type Survey, withDates } from "./survey.js";
 import { noteOn } from "./survey-table.js";

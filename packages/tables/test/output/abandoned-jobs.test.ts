@@ -24,6 +24,7 @@ import {
   siteWith,
   warningLog,
 } from "./places.js";
+import "../table-kinds.js";
 
 describe("the owner of a job", () => {
   beforeEach(() => void vi.useFakeTimers({ toFake: ["Date", "setInterval", "clearInterval"] }));

@@ -36,6 +36,7 @@ import { holdOpen } from "../open-files.js";
 import { nightlyJob, rowsIn } from "../table-updates.js";
 import { always, entriesOf, newFolder, outOnDisk, put, siteWith } from "./places.js";
 import { jobOf } from "./written-tables.js";
+import "../table-kinds.js";
 
 type Call =
   `${"mkdir" | "mkdtemp" | "rename" | "link" | "rmdir" | "readdir" | "writeFile" | "readlink" | "lstat" | "exists" | "open"}Sync`;

@@ -4,7 +4,6 @@ import { ObjectReplaced, paced } from "@fanfold/stores";
 import { describe, expect, test, vi } from "vitest";
 import { ConditionalRemovalStore, ConditionalStore, MemoryStore } from "../../../stores/test/memory-store.js";
 import {
-  abortPublication,
   checkDestination,
   commitPublication,
   discardDestination,
@@ -126,7 +125,7 @@ describe.each([
       await publish(job);
       await expectPublished(job);
       restore();
-      await abortPublication(job, job.jobId);
+      await discardDestination(job.out, job.jobId);
       expect(entriesOf(job.out)).toEqual(left);
       await checkDestination(job.out, { force: true });
     },

@@ -2,7 +2,8 @@
 import { utimesSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { checkStoppedJob, type PublishRequest, removeAbandoned } from "../../src/index.js";
+import { checkStoppedJob, type PublishRequest } from "../../src/index.js";
+import { removeAbandoned } from "../../src/output/updates/abandoned-jobs.js";
 import { type Held, type Holder, lockHolder } from "../../src/output/updates/commit-state.js";
 import { noteDecision } from "../../src/output/updates/decided-commit.js";
 import { hasStopped, OutputLock } from "../../src/output/updates/output-lock.js";

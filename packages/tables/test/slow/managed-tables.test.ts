@@ -23,6 +23,8 @@ def answer(request):
     exec(request["code"], names)
     return names["result"]`);
 
+import "../table-kinds.js";
+
 describe.runIf(hasPython(["deltalake", "pyarrow"], "Delta Lake"))("a Delta table", () => {
   it("is read with a warning while its files are its rows, and refused otherwise", async () => {
     const path = join(folder, "delta");

@@ -31,6 +31,7 @@ import type { PrintedBytes } from "../printed-lines.js";
 import { RepeatedSources } from "../repeated-sources.js";
 import { FetchSnapshot } from "../shuffle/fetch-snapshot.js";
 import { FetchFailure } from "../shuffle/shuffle-fetch.js";
+import { registerTableKinds } from "../table-kinds.js";
 import { attemptLog } from "./attempt-log.js";
 import { withStores } from "./attempt-stores.js";
 import { awaitWatchOf } from "./await-watch.js";
@@ -46,6 +47,8 @@ import { type PartSegments, TaskFetch } from "./task-fetch.js";
 import { type PartitionSizes, partitionSizesOf, skewMetrics, startWatch } from "./task-measures.js";
 import { uploadedOutputs } from "./uploaded-outputs.js";
 import { watchedTask } from "./watched-task.js";
+
+registerTableKinds();
 
 type Run = Extract<DaemonToExecutor, { type: "run" }>;
 

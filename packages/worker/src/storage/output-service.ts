@@ -17,7 +17,6 @@ import { placeholderOf, skippedOutputName, twinOf } from "@fanfold/records";
 import type { ManifestSummary, PublicationWinner } from "@fanfold/scheduler";
 import {
   type AfterStep,
-  abortPublication,
   commitPublication,
   discardDestination,
   heldFilesOf,
@@ -27,8 +26,11 @@ import {
   recordsFileOf,
 } from "@fanfold/tables";
 import { folderOptionsOf } from "../run-options.js";
+import { registerTableKinds } from "../table-kinds.js";
 import { listInputs } from "./list-inputs.js";
 import { checkStorage } from "./storage-view.js";
+
+registerTableKinds();
 
 /**
  * The version of all Fanfold packages, which are released together. It is recorded in every output's
@@ -93,7 +95,7 @@ async function publishFiles(
     outputs: each.outputs.filter((file) => !isHeld(file)),
   }));
   if (step === "abort") {
-    await abortPublication({ out, ...folderOptionsOf(order) }, jobId);
+    await discardDestination(out, jobId);
     return { out, files: [] };
   }
   const act = step === "prepare" ? preparePublication : commitPublication;
