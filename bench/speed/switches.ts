@@ -50,7 +50,6 @@ const works: Readonly<Record<Switch, readonly Work[]>> = {
   "object-cache": [],
   "folder-listing": [],
   "listing-reuse": [],
-  "commit-reads": [],
 };
 
 /** Prints the table. Returns 1 if a job failed, or wrote another number of rows without the optimization. */

@@ -119,7 +119,6 @@ export const aims: Readonly<Partial<Record<Switch, Aim>>> = {
   "object-cache": { steps: [select, countAndSum, ...joins], store: {} },
   "folder-listing": { steps: [select, limit], store: { isCrowded: true } },
   "listing-reuse": { steps: [select, ...joins], store: {} },
-  "commit-reads": { steps: [select, modify], store: {}, writer: "parquet" },
 };
 
 const inStore = (aim: Aim): Aim => ({ store: {}, ...aim });

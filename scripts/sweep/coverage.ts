@@ -27,7 +27,7 @@ const readersOf: Readonly<Partial<Record<Switch, readonly string[]>>> = {
 };
 
 /** These paths find or publish files, and never see their contents. */
-const withoutRows: readonly Switch[] = ["folder-listing", "listing-reuse", "commit-reads"];
+const withoutRows: readonly Switch[] = ["folder-listing", "listing-reuse"];
 
 /** Only a client chooses `group-objects`, and `test/pipelines/small-objects.test.ts` compares its jobs. */
 export const swept: readonly Switch[] = switches.filter((name) => name !== "group-objects");

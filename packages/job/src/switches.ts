@@ -49,7 +49,6 @@ export const switches = [
   "object-cache",
   "folder-listing",
   "listing-reuse",
-  "commit-reads",
 ] as const;
 
 export type Switch = (typeof switches)[number];

@@ -39,17 +39,14 @@ export async function whileTrue(
 /**
  * Removes objects while `holds` returns true, and returns false if it was stopped. If the store can, it removes only the versions
  * that it found before that check, so a delayed request spares a later object of the same name.
- *
- * @param found the versions, if the caller has just read them
  */
 export async function removeObjects(
   store: ProbedStore,
   keys: readonly string[],
   holds: () => Promise<boolean>,
-  found?: readonly (string | undefined)[],
 ): Promise<boolean> {
   const versionOf = async (key: string): Promise<string | undefined> => (await store.find(key))?.version;
-  const versions = store.removeIf && (found ?? (await inParallel(keys, changesAtATime, versionOf)));
+  const versions = store.removeIf && (await inParallel(keys, changesAtATime, versionOf));
   const check = leaseCheck(holds);
   return unlessLost(
     inParallel([...keys.entries()], changesAtATime, async ([index, key]) => {

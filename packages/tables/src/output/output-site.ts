@@ -18,21 +18,14 @@ import type { ShortManifest } from "./short-manifest.js";
 export interface FoundManifest {
   readonly head?: ManifestHead | undefined;
   readonly version?: string;
-  readonly bytes?: number;
   readonly modifiedMs?: number;
 }
 
-/** The files that were found at a time, by name. */
-export interface Seen {
-  readonly atMs: number;
-  readonly found: Readonly<Record<string, FoundManifest | undefined>>;
-}
-
 /**
- * The precondition of a change, by which a worker that was frozen notices that its job has ended meanwhile. `seen` is a
- * state in which it held. A store makes the change conditional on the versions in it, and asks again only if it is old.
+ * The precondition of a change, by which a worker that was frozen notices that its job has ended meanwhile. A store asks it after it has
+ * read the versions on which the change is conditional.
  */
-export type Condition = (() => Promise<boolean>) & { readonly seen?: Seen | undefined };
+export type Condition = () => Promise<boolean>;
 
 /** The staging of the jobs that write the output. */
 export interface SiteStaging {
@@ -80,8 +73,7 @@ export interface OutputSite {
   readonly files: InputFiles;
   readonly staging: SiteStaging;
   readonly lock: SiteLock;
-  /** A store with conditional writes downloads a long manifest only if its version differs from the `known` one. */
-  findManifest(name: string, known?: FoundManifest): Promise<FoundManifest | undefined>;
+  findManifest(name: string): Promise<FoundManifest | undefined>;
   /** Whether nothing of the job is left. It is cheaper than removing what is not there. */
   isClearOf?(jobId: string): Promise<boolean>;
   /** Fails if a new output may not be published here. @throws `OUTPUT_EXISTS`, `OUTPUT_UNWRITABLE` */

@@ -12,16 +12,15 @@ import { bytesOf, jobOf } from "./written-tables.js";
 const s3 = await SimulatedS3.start();
 afterAll(() => s3.close());
 useS3Access({ endpoint: s3.url, region: "us-east-1", accessKeyId: "dummy", secretAccessKey: "dummy" });
-// A state stands for a check only for a short time, so the counts would otherwise depend on the machine.
+// A check of a condition is trusted only for a short time, so the counts would otherwise depend on the machine.
 vi.useFakeTimers({ toFake: ["Date"] });
-afterAll(() => void vi.useRealTimers().unstubAllEnvs());
+afterAll(() => void vi.useRealTimers());
 
 let [out, outputs] = ["", 0];
 beforeEach(() => {
   out = `s3://lake/out-${++outputs}`;
   s3.faultOf = () => undefined;
   s3.takeLog();
-  vi.unstubAllEnvs();
 });
 
 async function save(tasks: number, options: Partial<PublishRequest> = {}) {
@@ -46,14 +45,14 @@ async function namesLeft(): Promise<string[]> {
 
 test("a new output, its replacement and an append make exactly these requests", async () => {
   const once = { BEGIN: 1, PART: 1, PARTS: 1, COMPLETE: 1, DELETES: 1 };
-  expect(await save(1)).toEqual({ GET: 24, LIST: 6, HEAD: 9, DELETE: 4, PUT: 10, ...once });
-  expect(await save(1, { force: true })).toEqual({ GET: 43, LIST: 7, HEAD: 13, DELETE: 5, PUT: 10, ...once });
+  expect(await save(1)).toEqual({ GET: 33, LIST: 6, HEAD: 16, DELETE: 4, PUT: 10, ...once });
+  expect(await save(1, { force: true })).toEqual({ GET: 52, LIST: 7, HEAD: 21, DELETE: 5, PUT: 10, ...once });
   expect(await save(1, { mode: "append" })).toEqual({
-    GET: 34,
+    GET: 40,
     LIST: 3,
     DELETE: 5,
     PUT: 10,
-    HEAD: 10,
+    HEAD: 16,
     ...once,
   });
 });
@@ -65,8 +64,7 @@ test("each further task adds eight", async () => {
   expect(total(await save(11)) - one).toBe(80);
 });
 
-test.each(["", "commit-reads"])("the output is the same with %j switched off", async (off) => {
-  vi.stubEnv("FANFOLD_OFF", off);
+test("a replacement and an append leave only the files that the manifest lists", async () => {
   await save(3);
   await save(2, { force: true });
   await save(1, { mode: "append" });

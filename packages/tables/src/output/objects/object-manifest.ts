@@ -1,6 +1,5 @@
 /** Writes and removes manifests of any size in an object store. */
 import { randomUUID } from "node:crypto";
-import { notePath } from "@fanfold/job";
 import {
   filesInStore,
   isMissing,
@@ -19,7 +18,7 @@ import {
   writeInParts,
 } from "@fanfold/stores";
 import { insidePrefix } from "../disk/earlier-output.js";
-import type { Condition, FoundManifest } from "../output-site.js";
+import type { Condition } from "../output-site.js";
 import { filesOf, shortManifest } from "../short-manifest.js";
 import {
   below,
@@ -31,18 +30,6 @@ import {
 } from "./object-staging.js";
 
 const renewalTriesMax = 5;
-/** The age up to which a state stands for a check. It adds to the lease of a change (`leased-store.ts`). */
-const seenMsMax = 400;
-
-/** Returns a check that makes no request while the state of the decision is recent. */
-export function unlessRecent(holds: Condition): () => Promise<boolean> {
-  return async () => {
-    // Uses the wall clock, because the monotonic clock stops while a machine is suspended.
-    if (holds.seen === undefined || Math.abs(Date.now() - holds.seen.atMs) > seenMsMax) return holds();
-    notePath("commit-reads");
-    return true;
-  };
-}
 
 /** Removes files of the output at `key`. Returns false if `holds` has stopped it. */
 export function removeBelow(
@@ -51,11 +38,11 @@ export function removeBelow(
   names: readonly string[],
   holds: Condition,
 ): Promise<boolean> {
-  const [keys, found] = [names.map((name) => below(key, name)), holds.seen?.found ?? {}];
-  // The check must not be older than the versions that it allows to remove.
-  if (!names.every((name) => Object.hasOwn(found, name))) return removeObjects(store, keys, holds);
-  const versions = names.map((name) => found[name]?.version);
-  return removeObjects(store, keys, unlessRecent(holds), versions);
+  return removeObjects(
+    store,
+    names.map((name) => below(key, name)),
+    holds,
+  );
 }
 
 /** Removes `_PENDING` from the output at `key`, unless it belongs to another job. */
@@ -117,7 +104,7 @@ export async function replaceManifest(
 ): Promise<boolean> {
   const [key, staging] = [below(place.key, place.name), stagingPrefix(place.key, place.jobId)];
   const hasConditions = (await store.obeysConditions?.(staging + valuesFolder + randomUUID())) === true;
-  const found = hasConditions && !holds.seen ? await store.find(key) : holds.seen?.found[place.name];
+  const found = hasConditions ? await store.find(key) : undefined;
   const mustUpload =
     !hasConditions || (place.mayBeUndone === true && place.name === manifestName && !isRenewable(found));
   const note = newNote(place);
@@ -131,7 +118,7 @@ export async function replaceManifest(
   try {
     return await whileTrue(
       store,
-      () => (upload === undefined ? unlessRecent(holds)() : holds()),
+      holds,
       async (leased) =>
         void (await writeInParts(leased, { key, begin, mustUpload, partBytes: partBytesLeast }, text)),
       (_, bytes, beforeRetry) => store.writeIf!(key, bytes, found?.version, beforeRetry),
@@ -142,7 +129,7 @@ export async function replaceManifest(
   }
 }
 
-function isRenewable({ bytes = 0 }: FoundManifest = {}): boolean {
+function isRenewable({ bytes = 0 }: { readonly bytes?: number } = {}): boolean {
   return bytes > 0 && bytes < partBytesLeast;
 }
 

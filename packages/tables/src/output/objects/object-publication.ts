@@ -47,9 +47,9 @@ import { type StagedTables, withSharedSchemas } from "../shared-schema.js";
 import { filesOf, partsOf, type ShortManifest, shortManifest, wholeManifest } from "../short-manifest.js";
 import { isOnlyOutput, mayAnnounce } from "../updates/commit-rules.js";
 import type { CommitObserver, CommitState } from "../updates/commit-state.js";
-import { lockTriesMax, OutputLock, releaseLock } from "../updates/output-lock.js";
+import { OutputLock, releaseLock } from "../updates/output-lock.js";
 import { checkReplaceableObjects, replacedNames } from "./earlier-objects.js";
-import { removeBelow, replaceManifest, unlessRecent, writeText } from "./object-manifest.js";
+import { removeBelow, replaceManifest, writeText } from "./object-manifest.js";
 import {
   below,
   listReader,
@@ -139,7 +139,7 @@ export class ObjectPublication {
       },
       list: () => filesOf(this.#plannedManifest()),
       moveIn: async (holds, isChosen) => {
-        const isMoved = await whileTrue(this.#store, unlessRecent(holds), (leased) =>
+        const isMoved = await whileTrue(this.#store, holds, (leased) =>
           this.#completeUploads(leased, this.#plannedUploads(isChosen), holds),
         );
         if (isMoved) moved = { isChosen };
@@ -243,17 +243,16 @@ export class ObjectPublication {
   async #commit(plan: PublicationPlan | undefined, first: CommitState): Promise<ShortManifest> {
     const { out, jobId, main, others = [] } = this.#request;
     // If the plan is gone, nothing is left to publish, because it is removed only after all files are published.
-    let state = plan !== undefined && this.#isOpen(first) ? first : await this.#observer.look();
-    for (let tries = 0; plan !== undefined && !plan.isFilled && this.#isOpen(state); tries += 1) {
-      if (tries === lockTriesMax) throw new Error("other jobs keep changing its manifest");
-      state = await this.#lock.during((locked) => this.#fill(plan, locked));
-    }
+    const isDue = (now: CommitState): boolean => plan !== undefined && !plan.isFilled && this.#isOpen(now);
+    const begun = isDue(first) ? first : await this.#observer.look();
+    const state = await this.#lock.update(begun, isDue, (locked) => this.#fill(plan!, locked));
+    if (isDue(state)) throw new Error("other jobs keep changing its manifest");
     const { manifest, pending } = state;
     let published = await this.#ownManifest(manifestName, manifest);
     if (main !== undefined && manifest === undefined)
       published ??= await this.#ownManifest(pendingName, pending);
     // A `_PENDING` beside `_SUCCESS` is either finished, or was written by a delayed request.
-    const isOwn = this.#observer.condition((now) => now.pending?.jobId === jobId, state);
+    const isOwn = this.#observer.condition((now) => now.pending?.jobId === jobId);
     if (manifest !== undefined) await this.site.removeFiles([pendingName], isOwn).catch(leaveToDiscard);
     if (published === undefined) throw this.#lost(out, "was replaced while it was published, or removed");
     this.#afterStep("remove the pending manifest");
@@ -273,7 +272,7 @@ export class ObjectPublication {
     if (!isPending(state)) return state;
     plan.follows = state.pending!.follows;
     const hasEarlier = state.manifest !== undefined;
-    const holds = observer.condition(isPending, state);
+    const holds = observer.condition(isPending);
     const complete = (leased: ObjectStore): Promise<void> =>
       this.#completeUploads(leased, plan.uploads(), holds);
     const isFilled =
@@ -283,14 +282,10 @@ export class ObjectPublication {
           await removeBelow(store, this.#key, [manifestName], holds),
         )) &&
       this.#step("remove the old files", await this.#removeOldFiles(state, holds)) &&
-      this.#step(
-        "complete uploads",
-        await whileTrue(store, hasEarlier ? holds : unlessRecent(holds), complete),
-      );
+      this.#step("complete uploads", await whileTrue(store, holds, complete));
     plan.isFilled = isFilled && main !== undefined;
     if (plan.isFilled) return undefined;
-    const last = isFilled && observer.condition(isPending, await observer.look("manifest"));
-    if (last && this.#step("write manifest", await this.#write(manifestName, plan, last)))
+    if (isFilled && this.#step("write manifest", await this.#write(manifestName, plan, holds)))
       return observer.look("manifest");
     // Without conditional removals, the removed `_SUCCESS` may have been the new one, which another worker had just written.
     if (hasEarlier) await this.#write(manifestName, plan, () => this.#lacksOnlyManifest(plan));
@@ -328,7 +323,7 @@ export class ObjectPublication {
         ]);
         await plan.setReplaced(hasEarlier ? replacedNames(store, this.#key, plan.files()) : undefined);
       }
-      const isTurn = observer.condition((now) => this.#isOpen(now) && mayAnnounce(now, jobId), locked);
+      const isTurn = observer.condition((now) => this.#isOpen(now) && mayAnnounce(now, jobId));
       if (!(await this.#write(pendingName, plan, isTurn, plan.replaced()))) return await observer.look();
       plan.isAnnounced = true;
     } catch (error) {

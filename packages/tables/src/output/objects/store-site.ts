@@ -1,5 +1,5 @@
 /** An output in an object store. Every change needs a lease (`leased-store.ts`). */
-import { isPortableName, isSwitchedOff } from "@fanfold/job";
+import { isPortableName } from "@fanfold/job";
 import {
   changesAtATime,
   type Files,
@@ -31,8 +31,6 @@ import {
   valuesFolder,
 } from "./object-staging.js";
 
-const smallBytes = 64 * 1024;
-
 export function storeSite(out: string, store: ObjectStore, key: string): OutputSite {
   const lock = below(key, lockName);
   const files = filesInStore(store, key);
@@ -43,17 +41,11 @@ export function storeSite(out: string, store: ObjectStore, key: string): OutputS
     writeManifest: async (jobId, name, text, holds) =>
       void (await replaceManifest(store, { key, name, jobId, mayBeUndone: true }, text, holds)),
     removeFiles: async (names, holds) => void (await removeBelow(store, key, names, holds)),
-    async findManifest(name, known) {
-      // A custom store that takes no conditions may give every object the same version.
-      if ((known?.bytes ?? 0) > smallBytes && store.writeIf !== undefined && !isSwitchedOff("commit-reads")) {
-        const current = await store.find(below(key, name));
-        if (current === undefined) return undefined;
-        if (current.version !== "" && current.version === known!.version) return known;
-      }
+    async findManifest(name) {
       const found = await startOf(store, below(key, name), manifestChunkBytes);
       if (found === undefined) return undefined;
-      const { start, version, bytes, modifiedMs } = found;
-      return { head: manifestHeadIn(start), version, bytes, modifiedMs };
+      const { start, version, modifiedMs } = found;
+      return { head: manifestHeadIn(start), version, modifiedMs };
     },
     fenceManifest: () => renewVersion(store, key),
     fenceRemovals: async () => undefined,

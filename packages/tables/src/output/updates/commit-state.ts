@@ -1,12 +1,12 @@
 /**
- * Observes an output for one job's commit. Each try takes one state, `commit-rules.ts` decides, and the change carries that state
- * as its precondition.
+ * Observes an output for one job's commit. Each try takes one state, `commit-rules.ts` decides, and the change checks
+ * that decision again as its precondition.
  */
 
-import { isPortableName, isSwitchedOff } from "@fanfold/job";
+import { isPortableName } from "@fanfold/job";
 import { type ManifestHead, manifestName, type Note, pendingName, together } from "@fanfold/stores";
 import { marksIn } from "../folder-marks.js";
-import type { Condition, FoundManifest, OutputSite, Seen, SiteLock } from "../output-site.js";
+import type { Condition, FoundManifest, OutputSite, SiteLock } from "../output-site.js";
 import type { PublishRequest } from "../publish-request.js";
 
 export interface Holder {
@@ -18,7 +18,9 @@ export interface Holder {
 
 export type Held = Holder & { readonly note: Note };
 
-export interface CommitState extends Seen {
+export interface CommitState {
+  /** `_PENDING` and `_SUCCESS`, by name. */
+  readonly found: Readonly<Record<string, FoundManifest | undefined>>;
   /** Whether the job still has its staging, without which it can change nothing. */
   readonly isStaged: boolean;
   readonly pending: ManifestHead | undefined;
@@ -47,13 +49,11 @@ export class CommitObserver {
 
   /** Reads all parts together. They may be from different moments, so each says only that it was true a moment ago. */
   async read(): Promise<CommitState> {
-    const [site, jobId, atMs] = [this.#site, this.#jobId, Date.now()];
-    const manifestAt = (name: string): Promise<FoundManifest | undefined> =>
-      site.findManifest(name, this.#last?.found[name]);
+    const [site, jobId] = [this.#site, this.#jobId];
     const [isStaged, announced, complete, lock] = await together([
       site.staging.exists(jobId),
-      manifestAt(pendingName),
-      manifestAt(manifestName),
+      site.findManifest(pendingName),
+      site.findManifest(manifestName),
       lockHolder(site),
     ]);
     const [pending, found] = [announced?.head, { [pendingName]: announced, [manifestName]: complete }];
@@ -62,7 +62,7 @@ export class CommitObserver {
     const [manifest, last] = [complete?.head, this.#last];
     const known = manifest?.jobId === last?.manifest?.jobId ? last?.marks : undefined;
     const marks = known ?? (await marksIn(site.files, manifest, { once: this.#once }));
-    this.#last = { atMs, found, isStaged, pending, isRivalStaged, manifest, marks, lock };
+    this.#last = { found, isStaged, pending, isRivalStaged, manifest, marks, lock };
     return this.#last;
   }
 
@@ -71,21 +71,19 @@ export class CommitObserver {
    *
    * @param changed the part that this job has just written or removed, and that is therefore expected to differ
    */
-  async look(changed?: Part): Promise<CommitState> {
+  async look(changed?: Exclude<Part, "isStaged">): Promise<CommitState> {
     for (let expected = changed; ; expected = undefined) {
       const before = this.#last;
       const state = await this.read();
       const isSame = (part: Part): boolean =>
         identityOf(state, part) === identityOf(before!, part) ||
-        (part === expected && (part === "isStaged" || (state[part]?.jobId ?? this.#jobId) === this.#jobId));
+        (part === expected && (state[expected]?.jobId ?? this.#jobId) === this.#jobId);
       if (before && state.marks && parts.every(isSame)) return state;
     }
   }
 
-  /** Returns the precondition of a change that was decided on `state`, which must come from `look`. */
-  condition(rule: (state: CommitState) => boolean, state?: CommitState): Condition {
-    const seen = state !== undefined && rule(state) && !isSwitchedOff("commit-reads") ? state : undefined;
-    return Object.assign(async () => rule(await this.read()), { seen });
+  condition(rule: (state: CommitState) => boolean): Condition {
+    return async () => rule(await this.read());
   }
 }
 

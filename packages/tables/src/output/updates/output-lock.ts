@@ -10,7 +10,6 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isPortableName } from "@fanfold/job";
 import { includesJob, manifestName, type Note, pendingName, together } from "@fanfold/stores";
-import { lockName } from "../disk/earlier-output.js";
 import type { OutputSite } from "../output-site.js";
 import type { PublishRequest } from "../publish-request.js";
 import { fateOf, isOnlyOutput, isUpdating, lockStep, undecidedError } from "./commit-rules.js";
@@ -36,6 +35,8 @@ interface Wait {
   readonly heldBy: string;
 }
 
+type Act = (state: CommitState) => Promise<CommitState | undefined>;
+
 const waits = new Map<OutputLock, Wait>();
 
 /** Returns the jobs of this process that wait for another job's lock. */
@@ -56,10 +57,7 @@ export function hasStopped(held: Held, silentMs: number): boolean {
 }
 
 export async function releaseLock(site: OutputSite, jobId: string): Promise<void> {
-  const [atMs, held] = [Date.now(), await lockHolder(site)];
-  const isHeld = async (): Promise<boolean> => (await lockHolder(site))?.jobId === jobId;
-  const seen = { atMs, found: { [lockName]: held?.jobId === jobId ? held.note : undefined } };
-  await site.lock.remove(jobId, Object.assign(isHeld, held?.jobId === jobId && { seen }));
+  await site.lock.remove(jobId, async () => (await lockHolder(site))?.jobId === jobId);
 }
 
 export class OutputLock {
@@ -75,11 +73,23 @@ export class OutputLock {
     this.observer = new CommitObserver(site, request.jobId, request.once);
   }
 
+  /** The loop of a conditional update: runs `act` under the lock while the change is due, a few times at most. Returns the last state. */
+  async update(first: CommitState, isDue: (state: CommitState) => boolean, act: Act): Promise<CommitState> {
+    let state = first;
+    for (let tries = 0; tries < lockTriesMax && isDue(state); tries += 1)
+      state = await this.during(act).catch(async (error: unknown) => {
+        // If the staging is gone, another worker has committed, or the job was discarded.
+        const now = await this.observer.look();
+        return now.isStaged ? Promise.reject(error) : now;
+      });
+    return state;
+  }
+
   /**
    * Runs `act` once the job has the lock, or not at all if the job ends first. The job keeps the lock until `releaseLock`, which
    * must follow the removal of its staging. Returns a state from after the last write, as `act` may do.
    */
-  async during(act: (state: CommitState) => Promise<CommitState | undefined>): Promise<CommitState> {
+  async during(act: Act): Promise<CommitState> {
     const [site, jobId] = [this.#site, this.#jobId];
     let renewal = Promise.resolve();
     const timer = setInterval(() => {
@@ -142,7 +152,7 @@ export class OutputLock {
         if (step === "undoUpdate") await discardAt(site, pending!.jobId);
         const isSpare = (now: CommitState): boolean =>
           now.pending?.jobId === pending!.jobId && now.manifest !== undefined;
-        if (step === "removeSpare") await site.removeFiles([pendingName], observer.condition(isSpare, state));
+        if (step === "removeSpare") await site.removeFiles([pendingName], observer.condition(isSpare));
         await site.fenceRemovals();
         if (step === "act") return state;
         const cleared = await observer.look();

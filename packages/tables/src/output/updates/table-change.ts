@@ -13,6 +13,7 @@ import {
   type ManifestHead,
   type ManifestPart,
   manifestName,
+  manifestText,
   paced,
   pendingName,
   requestsAtATime,
@@ -20,12 +21,13 @@ import {
 import { outputExists } from "../disk/output-target.js";
 import { checkOwner } from "../disk/own-output.js";
 import { dueFolders, withKey, withLoad } from "../folder-marks.js";
-import type { NewFiles, OutputSite } from "../output-site.js";
+import type { Condition, NewFiles, OutputSite } from "../output-site.js";
 import { manifestOf, type PublishRequest } from "../publish-request.js";
 import { extensionOf, hasJobId } from "../published-names.js";
 import { partsOf, tableOf } from "../short-manifest.js";
 import { fateOfAppend, isHalfPublished, isOnlyOutput, undecidedError } from "./commit-rules.js";
 import type { CommitState } from "./commit-state.js";
+import { lostMark, NameBalance } from "./manifest-balance.js";
 import { surveyPartitions } from "./partition-survey.js";
 import { limitsLosses, outsideError, PartitionRows } from "./replaced-partitions.js";
 
@@ -60,6 +62,7 @@ export class TableChange {
   #hasExpired = false;
   /** Marks the old files whose partitions no longer exist, by their positions in the manifest. */
   #removed: Uint8Array = new Uint8Array();
+  readonly #balance = new NameBalance();
   readonly #totals = { records: 0, bytes: 0 };
 
   /**
@@ -146,6 +149,19 @@ export class TableChange {
     };
   }
 
+  /** Yields the text of the new manifest, and fails before its end if that loses anything. `replaced` must have been read. */
+  async *text(holds: Condition): AsyncGenerator<string> {
+    const [{ manifest }, { jobId, isWhole, loading }, expired] = [this, this.#request, this.expired()];
+    yield* manifestText(manifest, {
+      files: this.#balance.accounted(this.files(), (file) => (file.jobId === jobId ? undefined : file.name)),
+      replaces: expired && this.#balance.accounted(expired, String),
+    });
+    const before = isWhole ? {} : { loads: this.#base?.loads ?? {}, once: this.#once ?? {} };
+    const lost = this.#balance.isEven ? lostMark(before, manifest, loading?.name) : "a file";
+    // A long manifest is read several times, and another job may have replaced it in between. The write is then not made.
+    if (lost !== undefined && (await holds())) throw new Error(`the new manifest would lose ${lost}`);
+  }
+
   async *added(): AsyncGenerator<ManifestFile> {
     for await (const file of this.#new.list()) yield { ...file, jobId: this.#request.jobId };
   }
@@ -154,7 +170,11 @@ export class TableChange {
    * Yields the files to remove, and finds the entries of partitions that are gone already. Only the commit pays for that search.
    * Call it once, before new files are moved in.
    */
-  async *replaced(): AsyncGenerator<string> {
+  replaced(): AsyncGenerator<string> {
+    return this.#balance.accounted(this.#replaced(), String);
+  }
+
+  async *#replaced(): AsyncGenerator<string> {
     await this.#surveyPartitions();
     let [position, files, rows, first] = [0, 0, 0, ""];
     for await (const file of this.#oldFiles()) {
@@ -212,7 +232,7 @@ export class TableChange {
     return partsOf(this.#site.files, manifestName, this.#base);
   }
 
-  async *#oldFiles(): AsyncGenerator<ManifestFile> {
+  async *#oldFiles(balance?: NameBalance): AsyncGenerator<ManifestFile> {
     if (this.#base === undefined) return;
     for await (const { files = [], replaces = [], once } of this.#oldParts()) {
       this.#once = once ?? this.#once;
@@ -221,6 +241,7 @@ export class TableChange {
       // job's own files.
       if (files.some(({ jobId }) => jobId === this.#request.jobId))
         throw new Error("the table has already been updated");
+      if (balance) for (const name of [...files.map((file) => file.name), ...replaces]) balance.addOld(name);
       yield* files;
     }
   }
@@ -291,7 +312,7 @@ export class TableChange {
 
   async #seeOldFiles(): Promise<void> {
     let stale: string | undefined;
-    for await (const file of this.#oldFiles()) {
+    for await (const file of this.#oldFiles(this.#balance)) {
       this.#hasPartitions ||= isValueFolder(file.name);
       if (this.#isReplaced(file)) this.replacedRows += file.records;
       else {

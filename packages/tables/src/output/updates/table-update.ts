@@ -23,7 +23,7 @@ import { type AfterStep, manifestOf, type PublishRequest } from "../publish-requ
 import { partsOf, type ShortManifest, shortManifest } from "../short-manifest.js";
 import { isHalfPublished, isUpdating, mayAnnounce } from "./commit-rules.js";
 import type { CommitObserver, CommitState } from "./commit-state.js";
-import { lockTriesMax, OutputLock, releaseLock } from "./output-lock.js";
+import { OutputLock, releaseLock } from "./output-lock.js";
 import { endUpdate, isBelow, isPending, removeUncounted } from "./pending-update.js";
 import { TableChange } from "./table-change.js";
 
@@ -75,12 +75,12 @@ export class TableUpdate {
 
   async commit(): Promise<ShortManifest> {
     const [site, observer, { out, jobId }] = [this.#site, this.#observer, this.#request];
-    let [state] = await together([observer.read(), this.#new.open?.()]);
-    for (let tries = 0; tries < lockTriesMax && !this.#isDone(state); tries += 1)
-      state = await this.#lock
-        .during((locked) => this.#change(locked))
-        // If the staging is gone, another worker has committed, or the job was discarded.
-        .catch((error: unknown) => this.#stateIf(({ isStaged }) => !isStaged, error));
+    const [first] = await together([observer.read(), this.#new.open?.()]);
+    const state = await this.#lock.update(
+      first,
+      (now) => !this.#isDone(now),
+      (locked) => this.#change(locked),
+    );
     if (!this.#isDone(state)) {
       const isAbsent = this.#request.tableFolders === undefined;
       const message = `the job was discarded while it updated ${out}, or another job replaced that output; nothing was added${isAbsent ? "" : " to its plain files"}`;
@@ -96,7 +96,7 @@ export class TableUpdate {
     await this.#afterStep("remove staging");
     const isOwn = (now: CommitState): boolean => isUpdating(now, jobId);
     const ending = this.#hasRemovedOldFiles
-      ? site.removeFiles([pendingName], observer.condition(isOwn, await observer.look("isStaged")))
+      ? site.removeFiles([pendingName], observer.condition(isOwn))
       : endUpdate(site, jobId);
     // Once the staging is gone, the next job may replace what is read here, and cleans up itself.
     await ending.catch((error: unknown) => this.#stateIf((now) => !isOwn(now), error));
@@ -178,19 +178,14 @@ export class TableUpdate {
     }
     if (isHalfPublished(locked)) await this.#removeHalfPublished(locked);
     const pending = manifestText(manifestOf(this.#request), { files: change.added(), replaces: replaces() });
-    await site.writeManifest(jobId, pendingName, pending, observer.condition(isTurn, locked));
+    await site.writeManifest(jobId, pendingName, pending, observer.condition(isTurn));
     await this.#afterStep("announce");
     const announced = await observer.look("pending");
     if (!isOpen(announced)) return announced;
-    if (!(await files.moveIn(observer.condition(isOpen, announced)))) return observer.look();
+    const holds = observer.condition(isOpen);
+    if (!(await files.moveIn(holds))) return observer.look();
     await this.#afterStep("add the files");
-    const manifest = manifestText(change.manifest, { files: change.files(), replaces: change.expired() });
-    await site.writeManifest(
-      jobId,
-      manifestName,
-      manifest,
-      observer.condition(isOpen, await observer.look()),
-    );
+    await site.writeManifest(jobId, manifestName, change.text(holds), holds);
     await this.#afterStep("commit the update");
     for (const warning of change.warnings) warn?.(warning);
     this.#request.onReplaced?.(site.out, change.replacedRows);
