@@ -17,7 +17,7 @@ import type { Snapshot } from "./snapshot.js";
 import type { TableMerge } from "./table-merge.js";
 import type { TableTarget } from "./table-target.js";
 import { checkTextLengths } from "./text-lengths.js";
-import { checkWrittenForms } from "./written-forms.js";
+import { checkWrittenForms } from "./upgrade-written-forms.js";
 
 const footersAtATime = 64;
 

@@ -1,4 +1,5 @@
 /** The names of the files that an attempt writes besides its outputs. Publication recognizes them by these names. */
+import { isUnprefixedTwin } from "./upgrade-twins.js";
 
 /** The name of the output for bad records. A user's output cannot begin with `_`. */
 export const skippedOutputName = "_skipped";
@@ -13,11 +14,10 @@ export function recordsOf(output: string): string {
 
 /**
  * If the file is the typed copy of an output, returns that output's name, which is `records` for a job's main
- * output; otherwise `undefined`. In 0.1.0 the copy was named `records`, as a user's output may be too, so the
- * extension tells them apart.
+ * output; otherwise `undefined`.
  */
 export function twinOf({ name, path }: { readonly name: string; readonly path: string }): string | undefined {
-  if (name === recordsName || (name === "records" && path.endsWith(".records"))) return "records";
+  if (name === recordsName || isUnprefixedTwin(name, path)) return "records";
   return name.startsWith(`${recordsName}.`) ? name.slice(recordsName.length + 1) : undefined;
 }
 

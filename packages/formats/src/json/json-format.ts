@@ -13,7 +13,6 @@ import { lineRecords, textReader } from "../text/text-batches.js";
 import type { TextInput } from "../text/text-input.js";
 import { plainInputOf, unitsOf } from "../text/text-input.js";
 import { arrayToLines } from "./array-at.js";
-import { isEarlierOutput } from "./earlier-numbers.js";
 import { guessedParser } from "./guessed-records.js";
 import { checkDocumentEncoding, documentToLines, isDocument } from "./json-document.js";
 import { jsonFieldParser, jsonLineBatch, rounded } from "./json-lines.js";
@@ -21,6 +20,7 @@ import { JsonLinesSink } from "./json-sink.js";
 import { lateParser } from "./late-lines.js";
 import { type Picking, pickingParser } from "./picked-values.js";
 import { unguessedFieldFinder } from "./upgrade-guesses.js";
+import { isEarlierOutput } from "./upgrade-numbers.js";
 
 type JsonSpec = ReaderOf<"jsonLines">;
 

@@ -15,7 +15,7 @@ interface Position {
   readonly name: string;
   readonly id: string;
   readonly sequence: number | undefined;
-  /** The rows in that snapshot's data files, because it may expire. Absent if an earlier release has stored it, or its manifests have no counts. */
+  /** The rows in that snapshot's data files, because it may expire. Absent if they were not counted, as when its manifests have no counts. */
   readonly rows?: number | undefined;
 }
 

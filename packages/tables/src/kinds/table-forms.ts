@@ -4,7 +4,7 @@
  */
 import { type StoredForm, withStoredForms } from "@fanfold/formats";
 import { isInCatalog, type OutputOptions, type Writer, type WriterSpec } from "@fanfold/job";
-import type { WritingTask } from "../output/updates/earlier-forms.js";
+import type { WritingTask } from "../output/updates/upgrade-forms.js";
 
 type WithBasis = { readonly basis?: OutputOptions["basis"] | undefined };
 

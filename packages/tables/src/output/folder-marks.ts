@@ -11,6 +11,7 @@ import {
 import type { NamedMark } from "../input/unmarked-outputs.js";
 import type { PublishRequest } from "./publish-request.js";
 import { filesOf, partsOf, tableOf } from "./short-manifest.js";
+import { upgradeKeys } from "./upgrade-keys.js";
 
 type Run = Pick<PublishRequest, "out" | "loading" | "once" | "basis">;
 type Marks = Pick<Manifest, "loads" | "loaded" | "once">;
@@ -32,7 +33,7 @@ export async function marksIn(
   if (once === undefined || head?.mode === undefined) return head ?? {};
   let last: ManifestPart = {};
   for await (last of partsOf(files, manifestName, head));
-  return last.jobId === head.jobId ? { ...(last.once && { once: last.once }) } : undefined;
+  return last.jobId === head.jobId ? { ...(last.once && { once: upgradeKeys(last.once) }) } : undefined;
 }
 
 /** Returns the folders that take the run's rows, and the first one that refuses them, if any. */
@@ -112,10 +113,8 @@ function markIn(
   name = (once ?? loading)!.name,
 ): number {
   if (once !== undefined) {
-    const entry = keys?.[`${name}/${folder}`]?.find(
-      (each) => each === once.key || each.startsWith(`${once.key}\t`),
-    );
-    return entry === undefined ? 0 : Number(entry.split("\t")[1] ?? 1);
+    const entry = keys?.[`${name}/${folder}`]?.find((each) => each.startsWith(`${once.key}\t`));
+    return entry === undefined ? 0 : Number(entry.split("\t")[1]);
   }
   const last = loading!.folders?.length && Object.hasOwn(loaded, name) ? loaded[name]! : [];
   const isLast = last.length === 0 || last.includes(folder);

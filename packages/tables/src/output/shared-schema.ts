@@ -31,7 +31,7 @@ import { FanfoldError, type WriterSpec } from "@fanfold/job";
 import { mapInParallel, osCodeOf, paced } from "@fanfold/stores";
 import { unlessGone } from "./disk/raced-files.js";
 import type { PublishRequest, WinningFile } from "./publish-request.js";
-import { schemasToTry } from "./updates/earlier-types.js";
+import { schemasToTry } from "./updates/stored-types.js";
 
 type Warn = PublishRequest["warn"];
 

@@ -4,8 +4,8 @@ import { describe, expect, test } from "vitest";
 import { rowsIn } from "../../../formats/test/files.js";
 import { type PublishRequest, publish } from "../../src/index.js";
 import { type StagedTables, withSharedSchemas } from "../../src/output/shared-schema.js";
-import { schemasToTry } from "../../src/output/updates/earlier-types.js";
 import { storedTable } from "../../src/output/updates/stored-table.js";
+import { schemasToTry } from "../../src/output/updates/stored-types.js";
 import { entriesOf, manifestAt, outInStore, places, put, requestOf, warningLog } from "./places.js";
 import { bytesOf, jobOf, typedTable } from "./written-tables.js";
 

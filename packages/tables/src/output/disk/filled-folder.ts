@@ -26,40 +26,24 @@ import { join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import {
   entriesToTake,
-  garbageRemoval,
   inTurns,
   manifestHead,
   manifestIfAny,
-  manifestName,
-  manifestParts,
-  namesOf,
-  osCodeOf,
   paced,
   pendingName,
   type Steps,
   syncFolderIfAny,
 } from "@fanfold/stores";
 import { settlePending } from "../pending-folder.js";
-import {
-  asideName,
-  discardedSuffix,
-  fillingPhases,
-  insidePrefix,
-  isShown,
-  lockName,
-  namedMax,
-  retiredName,
-  stagingInside,
-} from "./earlier-output.js";
-import { removeGates } from "./gates.js";
-import { obstaclesIn, returnKeptFiles } from "./kept-files.js";
+import { asideName, isShown, namedMax, retiredName } from "./earlier-output.js";
+import { obstaclesIn } from "./kept-files.js";
 import { checkReplaceable, holdsForeignFiles, type TargetOptions } from "./output-target.js";
 import { checkOwner } from "./own-output.js";
 import { makeIfParent, removeIfEmpty, renameIfAny } from "./raced-files.js";
+import { isComplete, manifestNames, takenName } from "./undone-filling.js";
+import { undoOthers } from "./upgrade-stagings.js";
 
-const takenName = ".taken";
 const ownNames = [retiredName, takenName, asideName];
-const manifestNames = [manifestName, pendingName];
 
 interface Filling extends TargetOptions {
   readonly out: string;
@@ -162,11 +146,6 @@ function* moveFilesAside({ out, afterStep }: Filling, clearing: string): Steps {
   if (foreign.length > 0) throw holdsForeignFiles(out, foreign.slice(0, namedMax));
 }
 
-/** Returns the location of the old output after the folder has been filled. */
-export function retiredFolderOf(staging: string): string {
-  return join(staging, "moving", retiredName);
-}
-
 function* retireOldFiles(moving: string): Steps {
   const [aside, retired] = [join(moving, asideName), join(moving, retiredName)];
   while (!removeIfEmpty(aside)) {
@@ -177,97 +156,4 @@ function* retireOldFiles(moving: string): Steps {
     }
     yield;
   }
-}
-
-/**
- * Restores the files that dead jobs have moved aside in this folder without the lock, as those of 0.7.0 and earlier did. Until that is
- * done, it is impossible to tell which files Fanfold wrote.
- */
-function* undoOthers(out: string, jobId: string): Steps {
-  for (const name of yield* stagingInside(out)) {
-    const staging = join(out, name);
-    if (name === `${insidePrefix}${jobId}` || !hasBegun(staging)) continue;
-    // If the lock has passed on, this worker is late, and the other job is alive.
-    if (!existsSync(join(out, lockName, jobId))) return;
-    if (!name.endsWith(discardedSuffix)) yield* undoFilling(out, staging, name.slice(insidePrefix.length));
-    yield* garbageRemoval(staging);
-  }
-}
-
-function hasBegun(staging: string): boolean {
-  return fillingPhases.some((phase) =>
-    existsSync(
-      phase === "publish" || phase === "stopped" ? join(staging, phase, asideName) : join(staging, phase),
-    ),
-  );
-}
-
-/**
- * Removes the files that a failed job has moved in, and restores the old output. If the new output is already
- * complete, it only moves back the files that users had added to the old one. Idempotent, and all workers may
- * run it at once.
- */
-export function* undoFilling(out: string, staging: string, jobId: string): Steps {
-  const [undone, restoring] = [join(staging, "undone"), join(staging, "restoring")];
-  if (isComplete(out, jobId)) {
-    if (existsSync(join(staging, "moving")) && manifestHead(out, pendingName)?.jobId === jobId)
-      renameIfAny(join(out, pendingName), join(staging, pendingName));
-    return yield* returnKeptFiles(retiredFolderOf(staging), out);
-  }
-  if (!hasBegun(staging)) return;
-  // Rename `publish` to a name that no later phase uses, because a delayed worker that is still preparing may
-  // create `publish` again next to the folder of a later phase.
-  const stopped = join(staging, "stopped");
-  if (!existsSync(stopped)) renameIfAny(join(staging, "publish"), stopped);
-  yield* restoreOldFiles(out, stopped);
-  if (!existsSync(restoring)) {
-    // Try the latest phase first and then go forward, because a worker that fills the folder may advance
-    // meanwhile.
-    for (const phase of ["moving", "clearing", "moving"])
-      if (existsSync(undone) || renameIfAny(join(staging, phase), undone)) break;
-    if (manifestHead(out, pendingName)?.jobId === jobId)
-      renameIfAny(join(out, pendingName), join(undone, pendingName));
-    removeGates(out);
-    // There is nothing to undo if the worker that fills the folder has finished first.
-    if (isComplete(out, jobId)) return;
-    yield* takeBack(out, undone);
-    renameIfAny(undone, restoring);
-  }
-  yield* restoreOldFiles(out, restoring);
-}
-
-function* restoreOldFiles(out: string, restoring: string): Steps {
-  yield* garbageRemoval(join(restoring, takenName));
-  const asides = [asideName, retiredName].map((name) => join(restoring, name));
-  const restore = (aside: string, name: string): void => {
-    if (!existsSync(join(out, name))) renameIfAny(join(aside, name), join(out, name));
-  };
-  for (const aside of asides) {
-    for (const { name } of entriesToTake(aside)) {
-      if (!manifestNames.includes(name)) restore(aside, name);
-      yield;
-    }
-  }
-  // The manifest is restored last, because it signals that the output is complete.
-  for (const aside of asides) for (const name of manifestNames) restore(aside, name);
-}
-
-/** Moves the job's files out of the output folder. */
-function* takeBack(out: string, undone: string): Steps {
-  const taken = join(undone, takenName);
-  makeIfParent(taken);
-  try {
-    for (const file of namesOf(manifestParts(join(undone, pendingName)))) {
-      const name = file.replace(/\/.*/s, "");
-      if (![undone, taken].some((folder) => existsSync(join(folder, name))))
-        renameIfAny(join(out, name), join(taken, name));
-      yield;
-    }
-  } catch (error) {
-    if (osCodeOf(error) !== "ENOENT") throw error;
-  }
-}
-
-function isComplete(out: string, jobId: string): boolean {
-  return manifestHead(out, manifestName)?.jobId === jobId;
 }

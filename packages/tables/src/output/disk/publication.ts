@@ -42,7 +42,7 @@ import type { AfterStep, PublishRequest } from "../publish-request.js";
 import { type ShortManifest, wholeManifest } from "../short-manifest.js";
 import { lockTriesMax, OutputLock } from "../updates/output-lock.js";
 import { discardedSuffix, holdsOutput, lockName, namedMax } from "./earlier-output.js";
-import { fillFolder, retiredFolderOf } from "./filled-folder.js";
+import { fillFolder } from "./filled-folder.js";
 import { obstaclesIn, returnKeptFiles } from "./kept-files.js";
 import { checkReplaceable, holdsForeignFiles, outputExists, targetStats } from "./output-target.js";
 import { checkOwner } from "./own-output.js";
@@ -51,6 +51,7 @@ import { renameIfAny, unlessGone } from "./raced-files.js";
 import { closeGates, openGate } from "./replaced-output.js";
 import { replacementWarnings } from "./replacement-warnings.js";
 import { isInside, removeLock, stagingDirOf, takeAway } from "./staging.js";
+import { retiredFolderOf } from "./undone-filling.js";
 
 export class Publication {
   readonly #request: PublishRequest;

@@ -21,13 +21,13 @@ import {
   treeRemoval,
 } from "@fanfold/stores";
 import { discardedSuffix, insidePrefix, lockName, probePrefix } from "./earlier-output.js";
-import { undoFilling } from "./filled-folder.js";
 import { returnKeptFiles } from "./kept-files.js";
 import { makeFolders } from "./made-folders.js";
 import { isFixedInPlace, targetStats } from "./output-target.js";
 import { removeIfEmpty, renameIfAny } from "./raced-files.js";
 import { closeGates } from "./replaced-output.js";
 import { removeIfStale } from "./stale-probes.js";
+import { undoFilling } from "./undone-filling.js";
 
 /**
  * Longer output names are hashed in the name of the staging folder, because file names are limited to 255

@@ -389,10 +389,7 @@ function layoutOf(name: string): string {
   return `${extensionOf(name)} files ${columns.length === 0 ? "without folders" : `partitioned by ${columns.join(", ")}`}`;
 }
 
-/**
- * Identifies a file's partition by its values, because earlier releases spelled times and some characters
- * differently.
- */
+/** Identifies a file's partition by its values, because times and some characters have several spellings in a folder's name. */
 function partitionOf(name: string): string {
   const folder = name.slice(0, name.lastIndexOf("/") + 1);
   const values = [...folderValues(name)].map(([column, text]) => [column, comparable(text)]);

@@ -1,7 +1,7 @@
 /**
  * Finds the column types of a table that a job updates. New files keep these types, because other programs
- * use the schema of one file for all. They differ from the job's own types if the table was written by a
- * release that stored all numbers as doubles and all dates as timestamps.
+ * use the schema of one file for all. They differ from the job's own types if those were inferred from other
+ * rows, as when a column of doubles gets only integers.
  */
 import { isDeepStrictEqual } from "node:util";
 import type { ColumnType, SchemaNote } from "@fanfold/formats";

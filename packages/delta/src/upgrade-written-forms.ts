@@ -4,7 +4,7 @@ import { FanfoldError } from "@fanfold/job";
 import { inParallel, requestsAtATime, wholeFile } from "@fanfold/stores";
 import { type AddAction, decodedPath } from "./actions.js";
 
-/** A worker of an earlier release ignores the forms. @throws `OUTPUT_CONFLICT` */
+/** A stored job may have files from a worker of a release that ignored the forms. @throws `OUTPUT_CONFLICT` */
 export async function checkWrittenForms(
   root: string,
   forms: readonly StoredForm[] | undefined,

@@ -2,7 +2,7 @@
  * Makes a task write in the forms of the table that it updates. The release that began the table may have ignored an option,
  * or known fewer types. Two forms of one value would be two groups for a reader, and two folders for one partition.
  *
- * Types that depend on the rows are adjusted at publication instead (`earlier-types.ts`).
+ * Types that depend on the rows are adjusted at publication instead (`stored-types.ts`).
  */
 import { DatePattern } from "@fanfold/formats";
 import {
