@@ -71,8 +71,7 @@ function groupsOf({ files, metadata }: Snapshot): readonly (readonly AddAction[]
       String(file.size).length,
       partition.includes(undefined) ? file.partitionValues : partition,
     ]);
-    if (!similar.has(key)) similar.set(key, []);
-    similar.get(key)!.push(file);
+    similar.getOrInsert(key, []).push(file);
   }
   const left = { ...runMax };
   const fits = ({ size }: AddAction): boolean => {

@@ -108,8 +108,7 @@ export function checkpointsIn(log: FolderFiles): readonly (readonly string[])[] 
   for (const name of [...log.keys()].filter((each) => each.includes(".checkpoint.")).sort()) {
     const [, count] = /^\d{20}\.checkpoint\.\d{10}\.(\d{10})\.parquet$/.exec(name) ?? [];
     if (count !== undefined) {
-      const own = parts.get(`${versionOf(name)} ${count}`) ?? [];
-      parts.set(`${versionOf(name)} ${count}`, own);
+      const own = parts.getOrInsert(`${versionOf(name)} ${count}`, []);
       if (own.push(name) === Number(count)) complete.push(own);
     } else if (/^\d{20}\.checkpoint\.(?:parquet|[\da-f-]{36}\.(?:json|parquet))$/i.test(name))
       complete.push([name]);

@@ -3,7 +3,7 @@
  * name that zone. delta-rs uses UTC, and Spark the zone of its session.
  */
 
-import { folderDate, msPerDay } from "@fanfold/formats";
+import { folderDate } from "@fanfold/formats";
 import type { Warn } from "@fanfold/job";
 import type { AddAction } from "./actions.js";
 import type { DeltaColumn } from "./delta-schema.js";
@@ -43,22 +43,17 @@ export function inUtc(
 
 /** Returns a function from a local time to UTC, both in whole seconds and without a zone. */
 function converterOf(timeZone: string): (local: string) => string {
-  const format = new Intl.DateTimeFormat("en-US", { timeZone, timeZoneName: "longOffset" });
-  const offsetMs = (atMs: number): number => {
-    const [, sign, hours = 0, minutes = 0, seconds = 0] =
-      /GMT([+-])(\d\d):(\d\d)(?::(\d\d))?/.exec(format.format(atMs)) ?? [];
-    return (sign === "-" ? -1000 : 1000) * (3600 * Number(hours) + 60 * Number(minutes) + Number(seconds));
-  };
   const known = new Map<string, string>();
-  return (local) => {
-    const ms = folderDate(local).getTime();
-    if (Number.isNaN(ms)) return local;
-    if (!known.has(local)) {
-      // As in Spark, a time that a change of the clocks repeats or skips has the offset from before that change.
-      const [before, after] = [offsetMs(ms - msPerDay), offsetMs(ms + msPerDay)];
-      const offset = [before, after].find((each) => offsetMs(ms - each) === each) ?? before;
-      known.set(local, new Date(ms - offset).toISOString().slice(0, -".000Z".length));
-    }
-    return known.get(local)!;
+  const convert = (local: string): string => {
+    const date = folderDate(local);
+    if (Number.isNaN(date.getTime())) return local;
+    const time = date.toTemporalInstant().toZonedDateTimeISO("UTC").toPlainDateTime();
+    // As in Spark, a time that a change of the clocks repeats or skips has the offset from before that change.
+    return time
+      .toZonedDateTime(timeZone, { disambiguation: "compatible" })
+      .toInstant()
+      .toString()
+      .slice(0, -1);
   };
+  return (local) => known.getOrInsertComputed(local, convert);
 }

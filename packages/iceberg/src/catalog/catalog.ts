@@ -90,8 +90,7 @@ export class Catalog {
 
   /** Lets this run use the credentials that the catalog gives for a table. */
   async grant(name: string): Promise<void> {
-    if (!this.#vended.has(name)) this.#vended.set(name, this.#accessTo(name));
-    await this.#vended.get(name)!.grant();
+    await this.#vended.getOrInsertComputed(name, () => this.#accessTo(name)).grant();
   }
 
   /** Creates a table and its namespace, unless they exist. @throws `OUTPUT_UNWRITABLE` */

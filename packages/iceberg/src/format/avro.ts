@@ -93,8 +93,7 @@ async function typeOf(text: string, naming: Naming): Promise<Type> {
     return { type, name, namespace, fields: own };
   };
   if (compiled.size >= compiledMax) compiled.clear();
-  if (!compiled.has(text)) compiled.set(text, compile(renamed(JSON.parse(text), false)));
-  return compiled.get(text)!;
+  return compiled.getOrInsertComputed(text, () => compile(renamed(JSON.parse(text), false)));
 }
 
 /** Yields the records of each block. All calls must have the same naming. @throws `Error` if the file is damaged */

@@ -74,8 +74,7 @@ export class DeleteIndex {
     const target = isEquality(own) ? undefined : targetOf(file);
     const [lists, key] =
       target === undefined ? [this.#byPartition, partitioning.keyOf(file)] : [this.#byFile, target];
-    if (!lists.has(key)) lists.set(key, []);
-    lists.get(key)!.push(own);
+    lists.getOrInsert(key, []).push(own);
   }
 }
 

@@ -41,14 +41,11 @@ export class DeletedRows {
     if (vectors.length > 1)
       throw damaged(this.#table.name, new Error(`${data.location} has two deletion vectors`));
     const rows = vectors[0] === undefined ? new RowSet() : await this.#vector(vectors[0]);
-    const byColumns = new Map<string, DeleteFile[]>();
-    for (const file of deletes) {
-      if (isEquality(file)) {
-        const ids = String(file.equality_ids!.toSorted());
-        if (!byColumns.has(ids)) byColumns.set(ids, []);
-        byColumns.get(ids)!.push(file);
-      } else if (!isVector(file)) await this.#addPositions(rows, file, data.location);
-    }
+    for (const file of deletes)
+      if (!isEquality(file) && !isVector(file)) await this.#addPositions(rows, file, data.location);
+    const byColumns = Map.groupBy(deletes.filter(isEquality), (file) =>
+      String(file.equality_ids!.toSorted()),
+    );
     const known = this.#keys;
     this.#keys = new Map();
     for (const files of byColumns.values()) {

@@ -36,15 +36,6 @@ export function folderOf(path: string): string {
   return path.slice(0, path.length - nameOf(path).length);
 }
 
-export function byFolder<T>(items: readonly T[], folder: (item: T) => string): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const key = folder(item);
-    if (groups.get(key)?.push(item) === undefined) groups.set(key, [item]);
-  }
-  return groups;
-}
-
 /** Returns the names that a folder has now. A listing lacks those that the job does not read, and those that came later. */
 export async function namesIn(folder: string, prefix: string): Promise<ReadonlySet<string>> {
   const names = new Set<string>();

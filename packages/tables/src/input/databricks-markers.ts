@@ -4,7 +4,6 @@
  */
 import { filesAt, inParallel, requestsAtATime } from "@fanfold/stores";
 import {
-  byFolder,
   type Finding,
   type Findings,
   folderOf,
@@ -36,7 +35,7 @@ export function transactionFolders(
   const folders = new Set(paths.filter((path) => idOf(path) !== undefined).map(folderOf));
   // An overwrite also removes the files of other programs.
   const inside = folders.size === 0 ? [] : paths.filter((path) => folders.has(folderOf(path)));
-  return Array.from(byFolder(inside, folderOf), ([folder, own]) => ({
+  return Array.from(Map.groupBy(inside, folderOf), ([folder, own]) => ({
     program: "Databricks",
     folder,
     paths: own,

@@ -40,9 +40,12 @@ export async function recordsOf(
   for await (const batch of lines())
     for (const line of batch) if (byPath.has(line[1])) note(byPath.get(line[1])!, line);
   const unknown = files.filter((file) => found.get(file)?.[2] !== versionOf(file));
-  const byIdentity = grouped(unknown, (file) => file.identity && renameKey(file.identity, versionOf(file)));
-  const byName = grouped(unknown, ({ path }) => posix.basename(path));
-  const byVersion = grouped(unknown, (file) => file.identity && versionOf(file));
+  const byIdentity = Map.groupBy(
+    unknown,
+    (file) => file.identity && renameKey(file.identity, versionOf(file)),
+  );
+  const byName = Map.groupBy(unknown, ({ path }) => posix.basename(path));
+  const byVersion = Map.groupBy(unknown, (file) => file.identity && versionOf(file));
   const alike = new Map<FoundFile, LoadedFile>();
   const [elsewhere, endings] = [new Map<FoundFile, LoadedFile[]>(), new Endings(places)];
   const namesakes = new Map<string, ReadonlyMap<string, FoundFile[]>>();
@@ -57,11 +60,10 @@ export async function recordsOf(
       if (!byName.has(name)) continue;
       // A table of many folders may have the same name in each.
       const byEnding =
-        namesakes.get(name) ?? grouped(byName.get(name)!, ({ path }) => endings.shorterOf(path));
+        namesakes.get(name) ?? Map.groupBy(byName.get(name)!, ({ path }) => endings.shorterOf(path));
       namesakes.set(name, byEnding);
       for (let at = line[1].indexOf("/"); at >= 0; at = line[1].indexOf("/", at + 1))
-        for (const file of byEnding.get(line[1].slice(at)) ?? [])
-          elsewhere.set(file, [...(elsewhere.get(file) ?? []), line]);
+        for (const file of byEnding.get(line[1].slice(at)) ?? []) elsewhere.getOrInsert(file, []).push(line);
     }
   const records = new Map<FoundFile, FileRecord>();
   for (const [file, line] of found)
@@ -113,15 +115,6 @@ class Endings {
     const inProject = this.inProject(path);
     return inInput.length < inProject.length ? inInput : inProject;
   }
-}
-
-function grouped<K>(files: readonly FoundFile[], keyOf: (file: FoundFile) => K): Map<K, FoundFile[]> {
-  const groups = new Map<K, FoundFile[]>();
-  for (const file of files) {
-    const key = keyOf(file);
-    if (groups.get(key)?.push(file) === undefined) groups.set(key, [file]);
-  }
-  return groups;
 }
 
 async function hasContentOf(line: LoadedFile, file: FoundFile): Promise<boolean> {

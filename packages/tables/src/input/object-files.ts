@@ -335,7 +335,7 @@ async function shownBelow(
 }
 
 function addMarker({ markers, locationOf }: Choice, folder: string, name: string): void {
-  markers.set(locationOf(folder), (markers.get(locationOf(folder)) ?? new Set<string>()).add(name));
+  markers.getOrInsert(locationOf(folder), new Set()).add(name);
 }
 
 /** Like `OutputWatch.check`, and warns of the wanted files that a manifest lists but the listing has not found. */

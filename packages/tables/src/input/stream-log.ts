@@ -7,7 +7,6 @@ import { sep } from "node:path";
 import type { InputRange } from "@fanfold/job";
 import { bytesOf, filesIn, inParallel, requestsAtATime } from "@fanfold/stores";
 import {
-  byFolder,
   type Finding,
   type Findings,
   folderOf,
@@ -71,7 +70,7 @@ async function compared(root: string, listed: Listed): Promise<Findings> {
     ),
   );
   const findings = new Map<string, Finding>();
-  await inParallel([...byFolder(listed.paths, folderOf)], requestsAtATime, async ([folder, paths]) => {
+  await inParallel([...Map.groupBy(listed.paths, folderOf)], requestsAtATime, async ([folder, paths]) => {
     const logged = loggedIn.get(folder) ?? [];
     const present = logged.every((name) => names.has(name)) ? names : await namesIn(folder, "");
     const gone = logged.filter((name) => !present.has(name));
@@ -107,7 +106,7 @@ function namesByFolder(
         .join("")
     );
   };
-  return byFolder([...entries.keys()], listedFolder);
+  return Map.groupBy([...entries.keys()], listedFolder);
 }
 
 /** Returns a function that judges an unlogged file by its time. It returns undefined for one that was committed. */

@@ -29,7 +29,7 @@ export class NameDifference {
     for (const [name, areKnown] of this.#sort.entries()) yield areKnown.includes(true) ? undefined : name;
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     this.#sort.close();
   }
 }

@@ -60,9 +60,7 @@ export async function withSharedSchemas(
   for await (const { file, text } of noted) {
     // Skip an incomplete schema file. It is not synced, so a crash of the machine may have left it empty.
     if (!text?.endsWith("}")) continue;
-    const notes = outputs.get(file.name) ?? new Map<string, WinningFile[]>();
-    outputs.set(file.name, notes);
-    if (notes.get(text)?.push(file) === undefined) notes.set(text, [file]);
+    outputs.getOrInsert(file.name, new Map()).getOrInsert(text, []).push(file);
   }
   const rewritten = new Map<WinningFile, WinningFile>();
   for (const [output, notes] of outputs) {

@@ -158,8 +158,7 @@ async function wordNotesOf(
     const found = guess.type === "string" && guess.note === undefined ? column.strayWords(style) : undefined;
     if (found === undefined) return;
     const reason = `its ${found.among} are read as text, because of ${found.words.map((word) => quotedStart(word)).join(" and ")}`;
-    if (!groups.has(reason)) groups.set(reason, { words: found.words, columns: [] });
-    groups.get(reason)!.columns.push(column);
+    groups.getOrInsert(reason, { words: found.words, columns: [] }).columns.push(column);
   });
   const notes = new Map<TextColumn, Note | Noted>();
   for (const [reason, { words, columns }] of groups) {

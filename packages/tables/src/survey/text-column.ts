@@ -67,8 +67,7 @@ export class TextColumn {
   numberType(style: NumberStyle): TypeGuess | undefined {
     if (this.isPlain) return this.present.length === 0 ? undefined : { type: "int32" };
     const key = `${style.decimal} ${style.currency}`;
-    if (!this.#numberTypes.has(key)) this.#numberTypes.set(key, numberTypeOf(this.present, style, this.name));
-    return this.#numberTypes.get(key);
+    return this.#numberTypes.getOrInsertComputed(key, () => numberTypeOf(this.present, style, this.name));
   }
 
   type(style: CellStyle): TypeGuess {

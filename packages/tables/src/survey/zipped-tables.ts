@@ -135,7 +135,7 @@ function checkOneFormat(archive: InputRange, members: readonly MemberRange[]): v
   const globs = new Map<string, Set<string>>();
   // The format of the largest member is the likeliest choice.
   for (const member of members.toSorted((a, b) => b.fileBytes - a.fileBytes))
-    globs.set(formatOf(member), (globs.get(formatOf(member)) ?? new Set<string>()).add(globOf(member)));
+    globs.getOrInsert(formatOf(member), new Set()).add(globOf(member));
   if (globs.size === 1) return;
   const calls = [...globs.values()].map(([...only]) =>
     guessCall({ only: only.length === 1 ? only[0] : only }),

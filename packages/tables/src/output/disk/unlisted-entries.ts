@@ -27,7 +27,7 @@ export function* unlistedEntries({
   entriesOf,
   enough,
 }: Comparison): Generator<string | undefined> {
-  const names = new NameDifference(scratch);
+  using names = new NameDifference(scratch);
   const plainFolders = new Set<string>();
   function* look(prefix: string): Steps {
     for (const entry of entriesOf(join(folder, prefix))) {
@@ -38,21 +38,17 @@ export function* unlistedEntries({
       if (entry.isDirectory() && (isValueFolder(entry.name) || plainFolders.has(name))) yield* look(name);
     }
   }
-  try {
-    for (const name of withFolders(listed)) {
-      names.addKnown(name);
-      if (name.endsWith("/") && !isValueFolder(name)) plainFolders.add(name);
-      yield;
-    }
-    yield* look("");
-    let last = "";
-    for (const name of names.unknown()) {
-      const isNew = name !== undefined && !(last.endsWith("/") && name.startsWith(last));
-      if (isNew) last = name;
-      yield isNew ? name : undefined;
-    }
-  } finally {
-    names.close();
+  for (const name of withFolders(listed)) {
+    names.addKnown(name);
+    if (name.endsWith("/") && !isValueFolder(name)) plainFolders.add(name);
+    yield;
+  }
+  yield* look("");
+  let last = "";
+  for (const name of names.unknown()) {
+    const isNew = name !== undefined && !(last.endsWith("/") && name.startsWith(last));
+    if (isNew) last = name;
+    yield isNew ? name : undefined;
   }
 }
 

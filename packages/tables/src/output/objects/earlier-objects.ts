@@ -54,19 +54,15 @@ export async function checkReplaceableObjects(
   if (owner !== undefined) checkOwner(out, owner, (await head(manifestName)) ?? (await head(pendingName)));
   if (!force && ((await store.find(below(key, manifestName)))?.bytes ?? 0) > manifestChunkBytes)
     throw outputExists(out);
-  const names = new NameDifference();
+  using names = new NameDifference();
   const foreign: string[] = [];
-  try {
-    for await (const name of earlierNames(store, key)) names.addKnown(name);
-    names.addFound(first.value);
-    for await (const name of found) {
-      if (names.surplus >= namedMax) break;
-      names.addFound(name);
-    }
-    for await (const name of paced(names.unknown())) if (foreign.push(name) === namedMax) break;
-  } finally {
-    names.close();
+  for await (const name of earlierNames(store, key)) names.addKnown(name);
+  names.addFound(first.value);
+  for await (const name of found) {
+    if (names.surplus >= namedMax) break;
+    names.addFound(name);
   }
+  for await (const name of paced(names.unknown())) if (foreign.push(name) === namedMax) break;
   if (foreign.length > 0) throw holdsForeignFiles(out, foreign);
   if (!force) throw outputExists(out);
   return true;
@@ -78,18 +74,13 @@ export async function* replacedNames(
   key: string,
   files: AsyncIterable<{ readonly name: string }>,
 ): AsyncGenerator<string> {
-  const names = new NameDifference();
-  try {
-    for (const name of [manifestName, pendingName]) names.addKnown(name);
-    for await (const { name } of files) names.addKnown(name);
-    // Skip names with `..`, because a manifest may have been edited, and a store may resolve them to keys
-    // outside the output.
-    for await (const name of earlierNames(store, key))
-      if (!/(^|\/)\.\.(\/|$)/.test(name)) names.addFound(name);
-    yield* paced(names.unknown());
-  } finally {
-    names.close();
-  }
+  using names = new NameDifference();
+  for (const name of [manifestName, pendingName]) names.addKnown(name);
+  for await (const { name } of files) names.addKnown(name);
+  // Skip names with `..`, because a manifest may have been edited, and a store may resolve them to keys
+  // outside the output.
+  for await (const name of earlierNames(store, key)) if (!/(^|\/)\.\.(\/|$)/.test(name)) names.addFound(name);
+  yield* paced(names.unknown());
 }
 
 async function* namesAt(store: ObjectStore, key: string): AsyncGenerator<string> {

@@ -212,29 +212,25 @@ export async function removeStaging(
   staging: string,
   completed: AsyncIterable<Upload> | readonly Upload[] = [],
 ): Promise<void> {
-  const [uploads, objects] = [new NameDifference(), new NameDifference()];
+  using uploads = new NameDifference();
+  using objects = new NameDifference();
   const nameOf = ({ key, id }: Upload): string => JSON.stringify({ key, id });
   const [keys, last]: [string[], string[]] = [[], []];
-  try {
-    for await (const upload of completed) uploads.addKnown(nameOf(upload));
-    for await (const page of store.list(staging)) {
-      await inParallel(page, changesAtATime, async (object) => {
-        const name = object.key.slice(staging.length);
-        if ([markName, ownerName, planName].includes(name)) return void last.push(object.key);
-        objects.addFound(object.key);
-        if (name.startsWith(valuesFolder)) return;
-        for (const upload of await notedUploads(store, object)) uploads.addFound(nameOf(upload));
-      });
-    }
-    await eachInParallel(paced(uploads.unknown()), changesAtATime, (name) =>
-      store.dropUpload(JSON.parse(name) as Upload),
-    );
-    for await (const key of paced(objects.unknown()))
-      if (keys.push(key) === removalsPerRequest) await removeKeys(store, keys.splice(0), []);
-  } finally {
-    uploads.close();
-    objects.close();
+  for await (const upload of completed) uploads.addKnown(nameOf(upload));
+  for await (const page of store.list(staging)) {
+    await inParallel(page, changesAtATime, async (object) => {
+      const name = object.key.slice(staging.length);
+      if ([markName, ownerName, planName].includes(name)) return void last.push(object.key);
+      objects.addFound(object.key);
+      if (name.startsWith(valuesFolder)) return;
+      for (const upload of await notedUploads(store, object)) uploads.addFound(nameOf(upload));
+    });
   }
+  await eachInParallel(paced(uploads.unknown()), changesAtATime, (name) =>
+    store.dropUpload(JSON.parse(name) as Upload),
+  );
+  for await (const key of paced(objects.unknown()))
+    if (keys.push(key) === removalsPerRequest) await removeKeys(store, keys.splice(0), []);
   // Remove the plan, the marker and the owner last: another worker needs the plan to continue, and a later
   // job needs the owner to clean up.
   const ordered = [planName, markName, ownerName].map((name) => staging + name);

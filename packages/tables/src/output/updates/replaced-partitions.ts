@@ -28,9 +28,8 @@ export class PartitionRows {
 
   /** @param folder the partition's folder below the output; it names no value if the table has no partitions */
   add(id: string, folder: string, when: "before" | "after", rows: number): void {
-    if (!this.#rows.has(id))
-      this.#rows.set(id, { folder, isWholeTable: !folder.includes("="), before: 0, after: 0 });
-    this.#rows.get(id)![when] += rows;
+    const none = { folder, isWholeTable: !folder.includes("="), before: 0, after: 0 };
+    this.#rows.getOrInsert(id, none)[when] += rows;
   }
 
   /** Returns the refusal if the run would lose too many rows, as when one late row takes the place of a day. */

@@ -270,7 +270,7 @@ export class TableChange {
     for await (const file of this.#new.list()) {
       const table = tableOf(file.name);
       if (this.#isOwnName(file.name)) this.#hasOwnNames = true;
-      else this.#layouts.set(table, (this.#layouts.get(table) ?? new Set<string>()).add(layoutOf(file.name)));
+      else this.#layouts.getOrInsert(table, new Set()).add(layoutOf(file.name));
       // The skipped records of earlier runs are kept, because they belong to other partitions.
       if (replaces && table !== skippedOutputName && file.records !== 0) {
         this.#partitions.add(partitionOf(file.name));
