@@ -153,6 +153,7 @@ const floors: Readonly<Record<string, readonly string[]>> = {
   paxos: ["leadership", "recovery", "log", "protocol"],
   transport: ["links", "access"],
   monitor: ["http", "metrics"],
+  delta: ["commit", "upkeep", "merge", "read", "schema", "log"],
   iceberg: ["write", "read", "catalog", "format"],
   postgres: ["sink", "source", "values", "server"],
   worker: ["daemon", "storage", "pool", "executor", "shuffle", "disk", "sent"],

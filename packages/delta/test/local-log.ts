@@ -2,8 +2,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { temporaryFolder } from "../../formats/test/files.js";
-import { type Action, type AddAction, entryOf, removalOf, versionName } from "../src/actions.js";
-import { Snapshot } from "../src/snapshot.js";
+import { type Action, type AddAction, entryOf, removalOf, versionName } from "../src/log/actions.js";
+import { Snapshot } from "../src/log/snapshot.js";
 
 const folder = temporaryFolder();
 

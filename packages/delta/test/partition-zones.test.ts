@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { DeltaColumn } from "../src/delta-schema.js";
-import { inUtc } from "../src/partition-zones.js";
+import type { DeltaColumn } from "../src/schema/delta-schema.js";
+import { inUtc } from "../src/schema/partition-zones.js";
 import { fileOf, LocalLog } from "./local-log.js";
 
 const column = { name: "day", stored: "day", type: "timestamp", isPartition: true } as DeltaColumn;

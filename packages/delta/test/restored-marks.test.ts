@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Action } from "../src/actions.js";
-import { markIn } from "../src/restored-marks.js";
+import { markIn } from "../src/commit/restored-marks.js";
+import type { Action } from "../src/log/actions.js";
 import { add, LocalLog, remove, restore, txn } from "./local-log.js";
 
 const load = (mark: number): Action[] => [txn("job", mark), add(`mon/${mark}`)];

@@ -1,8 +1,8 @@
 import { delta, keyDigestOf, type WriterSpec } from "@fanfold/job";
 import type { Destination, PublishRequest } from "@fanfold/tables";
 import { describe, expect, test } from "vitest";
-import type { Action } from "../src/actions.js";
-import { TableTarget } from "../src/table-target.js";
+import { TableTarget } from "../src/commit/table-target.js";
+import type { Action } from "../src/log/actions.js";
 import { add, fileOf, LocalLog, remove, restore, txn } from "./local-log.js";
 
 type Options = Partial<Destination>;

@@ -1,6 +1,6 @@
 import { posix, win32 } from "node:path";
 import { expect, it } from "vitest";
-import { nameInTable, parentOfTable } from "../../delta/src/table-paths.js";
+import { nameInTable, parentOfTable } from "../../delta/src/log/table-paths.js";
 
 it.each([
   ["C:\\lake\\t", "C:\\lake\\t\\day=1\\shop=a\\part.parquet", "day=1/shop=a/part.parquet", win32],
