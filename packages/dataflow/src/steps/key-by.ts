@@ -54,7 +54,7 @@ function needsCheck({ value }: StepOf<"keyBy">, schema: Schema | undefined): boo
 
 /**
  * Whether a missing key field should become `null`. That is the case if a key field is declared as optional,
- * and the pairs go only to grouping steps. Earlier releases failed on such a key, so no working job changes.
+ * and the pairs go only to grouping steps.
  * In other jobs, user code can see the `undefined`, or the row is skipped as a bad record, and that behavior
  * must be kept.
  */

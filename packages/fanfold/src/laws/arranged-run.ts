@@ -100,7 +100,7 @@ class ArrangedRun {
     const plan = code.plan();
     for (const { name } of code.pipeline?.outputs ?? [])
       if (!isMergeOutput(name)) this.#receiver.addOutput?.(name);
-    // A few records waste nothing, and released tests expect no such advice.
+    // A few records waste nothing.
     for (const warning of code.pipeline ? planWarnings(code.pipeline) : [])
       if (warning.code !== "WORK_WASTED") this.#receiver.addWarning?.(warning);
     const hasShuffle = plan.stages.some(({ output }) => output.type === "shuffle");

@@ -185,12 +185,3 @@ function returned<S>(name: string, before: S, after: S): S {
 export function isAsyncFunction(given: unknown): boolean {
   return typeof given === "function" && Object.prototype.toString.call(given).startsWith("[object Async");
 }
-
-/**
- * The type that released programs expect of an aggregator that lists values `V`, without `Decimal`. It applies only
- * where nothing determines `V`, as in a constant that several pipelines share. For a generic `V` it stays unresolved,
- * so its overloads have one more type parameter, `_Inferred`: a call with type arguments skips them.
- */
-export type ListsKeys<T, V> = NoInfer<
-  unknown extends V ? unknown : StepKey extends V ? Aggregator<T, (Key | Extract<V, undefined>)[]> : unknown
->;

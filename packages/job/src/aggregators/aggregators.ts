@@ -11,7 +11,6 @@ import type {
   AggregatorRoom,
   Combiner,
   FieldOf,
-  ListsKeys,
   Missing,
   NumberSummary,
   UntypedField,
@@ -339,15 +338,11 @@ export function collect(of?: Taken, ...surplus: unknown[]): Aggregator<never, un
  * sales.total("result", distinct("shop"))
  * // ["a", "b"]
  */
-export function distinct<V extends StepKey, _Inferred>(): Aggregator<V, V[]> & ListsKeys<V, V>;
 export function distinct<V extends StepKey>(): Aggregator<V, V[]>;
 export function distinct<V, R>(of: (value: V) => R): Aggregator<V, R[]>;
 export function distinct<F extends string, T, _Inferred>(
   field: UntypedField<T, F>,
 ): Aggregator<T, T[F & keyof T][]>;
-export function distinct<F extends string, T extends Partial<WithField<F, StepKey | undefined>>, _Inferred>(
-  field: F,
-): Aggregator<T, T[F][]> & ListsKeys<T, T[F]>;
 export function distinct<F extends string, T extends Partial<WithField<F, StepKey | undefined>>>(
   field: F,
 ): Aggregator<T, T[F][]>;

@@ -10,7 +10,6 @@ import type {
   Aggregator,
   Combiner,
   FieldOf,
-  ListsKeys,
   Missing,
   UntypedField,
   WithField,
@@ -130,9 +129,6 @@ type Ranked = readonly [rank: Key, value: unknown];
  * sales.map((sale) => sale.price).total("result", topK(2))
  * // [8, 5]
  */
-export function topK<V extends StepKey | undefined, _Inferred>(
-  k: number,
-): Aggregator<V, V[]> & ListsKeys<V, V>;
 export function topK<V extends StepKey | undefined>(k: number): Aggregator<V, V[]>;
 export function topK<V>(
   k: number,

@@ -23,7 +23,6 @@ export function repeat(list: StepList, { name, start, most, round }: Loop): Plan
   const outer = list.scope;
   const loop = list.name(name);
   // The round number is passed as the second argument, so it overrides a default as in `(last, rate = 0.85)`.
-  // Warn, because the job may have been written for a release that did not pass the number.
   if (typeof round === "function" && hasDefaultAt(round, 1))
     list.warnings.add({
       code: "ARGUMENT_MISREAD",

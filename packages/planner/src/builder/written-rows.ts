@@ -62,7 +62,7 @@ export function checkUpsertFields(list: StepList, output: StepOutput): void {
   for (const [option, field] of named) {
     if (field === undefined || fields?.includes(field) !== false) continue;
     const problem = `rows of the output ${name} have no field "${field}", which ${option} names`;
-    // Releases accept the other cases, and a job that only inserts is right in them.
+    // A job that only inserts is right in the other cases.
     if (option === "deleteIf" && declared !== undefined && sink === undefined) list.refuse(`the ${problem}`);
     else list.warnings.add({ code: "OPTION_IGNORED", text: `The ${problem}, so ${effects[option]}.` });
   }
