@@ -81,9 +81,6 @@ export const aims: Readonly<Partial<Record<Switch, Aim>>> = {
   "kernel-map": { steps: [countAndSum, inTurn(modify, countAndSum), ...pairJobs], formats: ["jsonl", "csv"] },
   "undecoded-pairs": { steps: [sorting("string")], writer: "textLines" },
   "dictionary-memo": { steps: [countAndSum, groupBy(2, "count"), ...joins], formats: ["parquet"] },
-  "decoded-columns": {
-    steps: [orderBy, inTurn(flatMap, orderBy), distinct, distinctOn, window, inTurn(orderBy, modify)],
-  },
   "column-output": { steps: [select, modify, ...filters], formats: ["parquet", "csv"], writer: "parquet" },
   "nested-columns": {
     steps: [select, nest, nest],

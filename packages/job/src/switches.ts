@@ -27,7 +27,6 @@ export const switches = [
   "hash-reduce",
   "undecoded-pairs",
   "column-loops",
-  "decoded-columns",
   "direct-encoding",
   "dictionary-memo",
   "column-output",
