@@ -13,7 +13,6 @@ import {
   distinctOn,
   extendTwice,
   filter,
-  flatMap,
   groupBy,
   inTurn,
   joinOn,

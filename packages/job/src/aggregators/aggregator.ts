@@ -3,7 +3,6 @@
 import { FanfoldError } from "../errors/fanfold-error.js";
 import { checkOptions, type OptionNames } from "../errors/option-names.js";
 import { copyOf } from "../values/copy-of.js";
-import type { Key, StepKey } from "../values/key.js";
 
 /**
  * Computes one result from the values of a key. For each key, the engine calls `initial`, then `add` for each

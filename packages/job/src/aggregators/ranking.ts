@@ -6,14 +6,7 @@ import { copyOf } from "../values/copy-of.js";
 import type { Key, StepKey } from "../values/key.js";
 import { compareKeys, isMissing, isNumeric, keyTypeOf } from "../values/key-order.js";
 import { isDateObject } from "../values/realms.js";
-import type {
-  Aggregator,
-  Combiner,
-  FieldOf,
-  Missing,
-  UntypedField,
-  WithField,
-} from "./aggregator.js";
+import type { Aggregator, Combiner, FieldOf, Missing, UntypedField, WithField } from "./aggregator.js";
 import { checkTaken, ofField, type Taken, takenOf } from "./composition.js";
 import type { Takes } from "./row-results.js";
 import { withSurplus } from "./surplus-arguments.js";
