@@ -276,7 +276,7 @@ it("keyBy() groups the rows that lack an optional field under the key null", asy
   ]);
 });
 
-describe("as in released versions", () => {
+describe("fields that are missing or clash", () => {
   it("a missing key is undefined for functions, and an error if its field is not declared", async () => {
     expect(await keysBy("shop", false)).toEqual(["s", "undefined"]);
     await expect(keysBy("shop", true, jsonLines())).rejects.toMatchObject({ code: "KEY_UNSUPPORTED" });
@@ -294,17 +294,15 @@ describe("as in released versions", () => {
     }
   });
 
-  it("a join without a match works although a map lists a field of the other side", async () => {
+  it("a join is refused before its first match if a map lists a field of the other side", async () => {
     const plan: Plan = (rows) =>
       rows.joinOn(
         rows.map(() => ({ id: -1, shop: "t" })),
         "id",
       );
-    const { outputs, warnings } = await testJob(pipelineOf(plan, declared), { records: { rows: sales } });
-    expect([outputs["answer"], warnings]).toEqual([
-      [],
-      [expect.stringMatching(/both sides have the field "shop"/)],
-    ]);
+    await expect(testJob(pipelineOf(plan, declared), { records: { rows: sales } })).rejects.toThrow(
+      'both sides have the field "shop"',
+    );
   });
 });
 
