@@ -134,8 +134,7 @@ function writeFallback(dir: string): void {
 }
 
 /**
- * Copies the declarations that the entries reach, with paths in place of the workspace packages' names. An export
- * statement that is marked `@internal` is left out.
+ * Copies the declarations that the entries reach, with paths in place of the workspace packages' names.
  */
 function copyTypes(root: string, target: string): void {
   const packages = join(root, "packages");
@@ -145,9 +144,7 @@ function copyTypes(root: string, target: string): void {
     copied.add(file);
     const place = (declaration: string): string =>
       join(target, importPath(packages, declaration).replace("/dist/", "/"));
-    const text = readFileSync(file, "utf8")
-      .replace(/\n\/\/# sourceMappingURL=.*\s*$/, "\n")
-      .replaceAll(/^\/\*\* @internal \*\/\nexport \{.*\n/gm, "");
+    const text = readFileSync(file, "utf8").replace(/\n\/\/# sourceMappingURL=.*\s*$/, "\n");
     const rewritten = withoutBundled(text).replaceAll(
       /(\bfrom |\bimport\()"([^"]+)"/g,
       (whole, before: string, name: string) => {

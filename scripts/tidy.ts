@@ -9,6 +9,8 @@ import { basename } from "node:path";
 import { blockingBreaches } from "./blocking-calls.js";
 import { formatBreaches } from "./format-imports.js";
 import { circlesIn, importsOf } from "./import-circles.js";
+import { packageCircles, packagesNamedIn } from "./package-circles.js";
+import { releaseBreaches } from "./release-numbers.js";
 
 const fileLinesMax = 500;
 const bannedNames: ReadonlySet<string> = new Set([
@@ -228,6 +230,8 @@ const around: readonly (readonly [RegExp, string])[] = [
 
 const breaches: string[] = [];
 const imports = new Map<string, readonly string[]>();
+const packageImports = new Map<string, string[]>();
+const { version } = JSON.parse(readFileSync("package.json", "utf8")) as { readonly version: string };
 
 for (const file of trackedFiles()) {
   const text = readFileSync(file, "utf8");
@@ -236,6 +240,8 @@ for (const file of trackedFiles()) {
   const [, packageName, folder] = file.split("/");
   if (!file.startsWith("packages/") || folder !== "src" || packageName === undefined) continue;
   checkArrows(file, text, packageName);
+  packageImports.getOrInsert(packageName, []).push(...packagesNamedIn(withoutComments(text)));
+  breaches.push(...releaseBreaches(file, text, version));
   checkWarnings(file, text);
   const imported = importsOf(file, withoutComments(text));
   imports.set(file.replace(/\.tsx?$/, ""), imported);
@@ -257,6 +263,7 @@ for (const file of trackedFiles()) {
   }
 }
 for (const circle of circlesIn(imports)) breaches.push(`a circle of imports: ${circle.join(" → ")}`);
+breaches.push(...packageCircles(packageImports));
 
 for (const breach of breaches) console.error(breach);
 console.error(breaches.length === 0 ? "tidy: all in order" : `tidy: ${breaches.length} to put right`);

@@ -21,7 +21,7 @@ export async function surface(): Promise<object> {
         .map((type) => [name, type] as const),
     );
     exports[path.replace(".", "fanfold")] = {
-      values: Object.keys(await import(resolve(code))).filter((name) => isPublished(name, types)),
+      values: Object.keys(await import(resolve(code))),
       types: Object.fromEntries(declared.map(([name, type]) => [name, membersOf(type)])),
       typeArguments: Object.fromEntries(declared.map(([name, type]) => [name, typeArgumentsOf(type)])),
     };
@@ -32,14 +32,6 @@ export async function surface(): Promise<object> {
     routes: httpRoutes.map(({ method, path }) => `${method} ${path}`),
     warningCodes: { doubts: Object.keys(doubtCodes), advice: Object.keys(adviceCodes) },
   };
-}
-
-/** The published declarations leave out the export statements that are marked `@internal`. */
-function isPublished(name: string, types: string): boolean {
-  const hidden = readFileSync(resolve("packages", sourceOf(types)), "utf8").match(
-    /(?<=@internal \*\/\nexport \{)[^}]*/g,
-  );
-  return !hidden?.join().split(/\W+/).includes(name);
 }
 
 function sourceOf(types: string): string {

@@ -23,7 +23,7 @@ class Load {
     const [reader, values] = [this.#reader(options), [] as string[]];
     const context = { since: this.since, warn: ({ text }: Warning) => this.warnings.push(text) };
     const until = JSON.parse(JSON.stringify(await reader.position!(context as never)));
-    const splits = (await reader.splits({ ...context, until } as never)) as unknown[];
+    const splits = (await reader.splits!({ ...context, until } as never)) as unknown[];
     afterListing();
     for (const split of splits)
       for await (const batch of reader.messages!.read(split, context as never))
