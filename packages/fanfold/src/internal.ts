@@ -16,6 +16,6 @@ export { withBoundChains } from "./submission/bind-chains.js";
 export { secretsOf } from "./submission/brought.js";
 export { bundleBytesMax, sourcesOf } from "./submission/bundle-job.js";
 export { broughtToPack, usesLocalTime } from "./submission/engine-bundle.js";
-export { prepareRun, prepareSubmission } from "./submission/submission.js";
+export { prepareRun } from "./submission/submission.js";
 export { withUnsentVariables } from "./submission/unsent-variables.js";
 export { runMapStep, runReduceStep } from "./workbench/workbench.js";

@@ -81,13 +81,11 @@ export async function lookIntoFile(
   const reader = fileReader(given);
   const format = formatReader(reader);
   if (format.look === undefined || reader.archives !== undefined) return {};
-  const input = await openRange(range);
+  using input = await openRange(range);
   try {
     return await format.look(reader, input, request);
   } catch (error) {
     throw error instanceof FanfoldError ? await withLineNumber(error, reader, { ranges: [range] }) : error;
-  } finally {
-    input.close();
   }
 }
 

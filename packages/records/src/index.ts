@@ -70,6 +70,7 @@ export {
   valueAt,
   valueCode,
 } from "./columns.js";
+export { descriptor } from "./descriptor.js";
 export { type Disk, type DiskUse, diskFullError, diskOf, isDiskFull } from "./full-disk.js";
 export { bytesHash } from "./hash/bytes-hash.js";
 export { grown } from "./hash/hash-slots.js";
@@ -77,7 +78,6 @@ export { KeyTable, stagedKeysMax } from "./hash/key-table.js";
 export { entryBytes, type NumericFold, NumericTable, numericFolds } from "./hash/numeric-table.js";
 export type { Partitioner } from "./hash/partitioner.js";
 export { type KernelLines, SortedEntries } from "./hash/sorted-entries.js";
-export { hasRoomForWasm } from "./kernel/address-space.js";
 export { instantiate, wasmPageBytes } from "./kernel/instantiate.js";
 export {
   areKernelsOn,

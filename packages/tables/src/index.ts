@@ -79,7 +79,7 @@ export {
   stagingDirOf,
 } from "./output/disk/staging.js";
 export { hasStagingMark, markStaging, probeMarksAt } from "./output/disk/staging-mark.js";
-export { makeTemporaryFolder } from "./output/disk/temporary-folder.js";
+export { makeTemporaryFolder, temporaryFolder } from "./output/disk/temporary-folder.js";
 export { valuesLocation } from "./output/objects/object-staging.js";
 export { uploadOutputs } from "./output/objects/uploaded-attempt.js";
 export type { AfterStep, PublishRequest, WinningFile, WinningTask } from "./output/publish-request.js";

@@ -209,15 +209,11 @@ function renewInBackground({ folder, identity }: Joined, dataDir: string, log: N
  * Asks the cluster to drain a worker. It leaves when it has finished its tasks and its files are not needed any more.
  */
 async function drainOther(nameOrId: string, options: WorkerCommandOptions): Promise<void> {
-  const client = await CoordinatorClient.connect(targetOf(options));
-  try {
-    const result = await client.request({ type: "drainWorker", worker: nameOrId });
-    if (result.type !== "draining") return;
-    if (options.json) printJson({ draining: result.workerIds });
-    else process.stdout.write(`${result.workerIds.map((id) => `${id} is draining`).join("\n")}\n`);
-  } finally {
-    client.close();
-  }
+  using client = await CoordinatorClient.connect(targetOf(options));
+  const result = await client.request({ type: "drainWorker", worker: nameOrId });
+  if (result.type !== "draining") return;
+  if (options.json) printJson({ draining: result.workerIds });
+  else process.stdout.write(`${result.workerIds.map((id) => `${id} is draining`).join("\n")}\n`);
 }
 
 /** Returns the host's name without characters that a worker's name may not have. */

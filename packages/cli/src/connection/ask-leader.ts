@@ -9,12 +9,8 @@ export function ask<T>(
   question: (client: CoordinatorClient) => Promise<T>,
 ): Promise<T> {
   return whileLeadersChange(async () => {
-    const client = await CoordinatorClient.connect(targetOf(options));
-    try {
-      return await question(client);
-    } finally {
-      client.close();
-    }
+    using client = await CoordinatorClient.connect(targetOf(options));
+    return await question(client);
   });
 }
 

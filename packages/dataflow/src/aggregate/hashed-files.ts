@@ -1,7 +1,7 @@
 /** Temporary files that divide encoded values by their hash. Equal values are in one file, so each file can be counted on its own. */
-import { appendFileSync, closeSync, mkdtempSync, openSync, readSync, rmSync } from "node:fs";
+import { appendFileSync, mkdtempSync, openSync, readSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { copyBuffer, ValueEncoder } from "@fanfold/records";
+import { copyBuffer, descriptor, ValueEncoder } from "@fanfold/records";
 import { writeError } from "../segment/disk-error.js";
 import { onDisk } from "../segment/work-area.js";
 
@@ -64,13 +64,9 @@ export class HashedFiles {
 }
 
 function* chunksIn(path: string): Generator<Buffer> {
-  const file = openSync(path, "r");
-  try {
-    for (const head = Buffer.alloc(lengthBytes); readSync(file, head) > 0;) {
-      const bytes = Buffer.allocUnsafe(head.readUInt32LE());
-      yield bytes.subarray(0, readSync(file, bytes));
-    }
-  } finally {
-    closeSync(file);
+  using file = descriptor(openSync(path, "r"));
+  for (const head = Buffer.alloc(lengthBytes); readSync(file.fd, head) > 0;) {
+    const bytes = Buffer.allocUnsafe(head.readUInt32LE());
+    yield bytes.subarray(0, readSync(file.fd, bytes));
   }
 }

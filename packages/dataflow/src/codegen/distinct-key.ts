@@ -1,4 +1,4 @@
-/** The key by which `distinct` shuffles a row. It decides the order of the output, so it must stay as released. */
+/** The key by which `distinct` shuffles a row. */
 
 import * as crypto from "node:crypto";
 import { distinctIdentityOf, isDateObject, isMissing } from "@fanfold/job";

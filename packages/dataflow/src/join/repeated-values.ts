@@ -3,8 +3,8 @@
  * do not fit in memory are spilled to a file, so a very frequent key costs time and disk space, but no
  * memory.
  */
-import { closeSync, openSync, readSync, rmSync } from "node:fs";
-import { copyBuffer, decodeValueAt } from "@fanfold/records";
+import { openSync, readSync, rmSync } from "node:fs";
+import { copyBuffer, decodeValueAt, descriptor } from "@fanfold/records";
 import type { GroupStream } from "../group/group-stream.js";
 import { readError } from "../segment/disk-error.js";
 import { FileOutput } from "../segment/file-output.js";
@@ -79,7 +79,7 @@ export class RepeatedValues {
 
   *#spilled(): Generator<unknown, void, undefined> {
     const path = this.#pathOf();
-    const file = openSync(path, "r");
+    using file = descriptor(openSync(path, "r"));
     try {
       let window = Buffer.allocUnsafe(windowBytes);
       /** `window[at, end)` is read but not yet yielded. The file continues at `position`. */
@@ -90,7 +90,7 @@ export class RepeatedValues {
         copyBuffer(window, next, 0, at, end);
         [window, end, at] = [next, end - at, 0];
         while (end < bytes) {
-          const read = readSync(file, window, end, window.length - end, position);
+          const read = readSync(file.fd, window, end, window.length - end, position);
           if (read === 0) throw new Error("the file ended early");
           end += read;
           position += read;
@@ -107,8 +107,6 @@ export class RepeatedValues {
       }
     } catch (thrown) {
       throw readError(thrown, path);
-    } finally {
-      closeSync(file);
     }
   }
 }

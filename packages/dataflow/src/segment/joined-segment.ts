@@ -5,7 +5,8 @@
  */
 
 import { createHash } from "node:crypto";
-import { closeSync, openSync, readSync } from "node:fs";
+import { openSync, readSync } from "node:fs";
+import { descriptor } from "@fanfold/records";
 import { readError } from "./disk-error.js";
 import { FileOutput } from "./file-output.js";
 import { readSegmentIndex, segmentFooter } from "./segment-index.js";
@@ -55,17 +56,15 @@ export function joinSegments(parts: readonly SegmentSummary[], path: string): Se
 
 function appendFile(output: FileOutput, path: string, bytes: number): void {
   const chunk = Buffer.allocUnsafe(Math.min(bytes, chunkBytes));
-  const file = openSync(path, "r");
+  using file = descriptor(openSync(path, "r"));
   try {
     for (let done = 0; done < bytes;) {
-      const read = readSync(file, chunk, 0, Math.min(chunk.length, bytes - done), done);
+      const read = readSync(file.fd, chunk, 0, Math.min(chunk.length, bytes - done), done);
       if (read === 0) throw new Error("the file ended early");
       output.append(chunk, 0, read);
       done += read;
     }
   } catch (thrown) {
     throw readError(thrown, path);
-  } finally {
-    closeSync(file);
   }
 }

@@ -28,11 +28,6 @@ export class SegmentReader implements RecordStream {
     return this.#blocks.bytesRead;
   }
 
-  /** Whether the current record stays valid after the next call of `next`. */
-  get staysValid(): boolean {
-    return this.#left > 0;
-  }
-
   /** @throws `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE` */
   next(): boolean {
     if (this.#left === 0 && !this.#nextBlock()) return false;

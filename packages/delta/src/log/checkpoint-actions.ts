@@ -38,14 +38,10 @@ export async function* checkpointActions(
 }
 
 async function* actionsIn(range: InputRange, wanted: typeof fields): AsyncGenerator<readonly Action[]> {
-  const input = await openRange(range);
-  try {
-    const spec = { kind: "delta", fields: wanted };
-    for await (const { records } of parquetBatches(spec, { ...input, skipsMalformed: false }))
-      yield records as Action[];
-  } finally {
-    input.close();
-  }
+  using input = await openRange(range);
+  const spec = { kind: "delta", fields: wanted };
+  for await (const { records } of parquetBatches(spec, { ...input, skipsMalformed: false }))
+    yield records as Action[];
 }
 
 /** Returns the position from which all row groups have only removed files. A row has one action, so the count of nulls proves that. */

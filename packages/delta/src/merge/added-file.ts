@@ -27,19 +27,15 @@ export async function addedFile(
   forms?: readonly StoredForm[],
 ): Promise<AddAction> {
   const range = await wholeFile(`${root}/${name}`);
-  const input = await openRange(range);
-  try {
-    return {
-      path: encodedPath(name),
-      partitionValues: partitionValuesOf(name, partitions, forms),
-      size: range.fileBytes,
-      modificationTime: Math.floor(range.modifiedMs),
-      dataChange: true,
-      stats: statisticsOf(await openParquet(input.file, input.head)),
-    };
-  } finally {
-    input.close();
-  }
+  using input = await openRange(range);
+  return {
+    path: encodedPath(name),
+    partitionValues: partitionValuesOf(name, partitions, forms),
+    size: range.fileBytes,
+    modificationTime: Math.floor(range.modifiedMs),
+    dataChange: true,
+    stats: statisticsOf(await openParquet(input.file, input.head)),
+  };
 }
 
 export function partitionValuesOf(

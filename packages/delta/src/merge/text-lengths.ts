@@ -48,17 +48,13 @@ export async function checkTextLengths(snapshot: Snapshot, added: readonly AddAc
       isOptional: true,
     }));
     const range = { path: `${root}/${decodedPath(path)}`, start: 0, end: size, fileBytes: size };
-    const input = await openTableFile(range, columns, {});
-    try {
-      for await (const { records } of parquetBatches(
-        { kind: "delta", fields },
-        { ...input, skipsMalformed: false },
-      ))
-        for await (const limit of paced(stored))
-          for (const row of records as Record<string, unknown>[]) check(limit, row[limit.name]);
-    } finally {
-      input.close();
-    }
+    using input = await openTableFile(range, columns, {});
+    for await (const { records } of parquetBatches(
+      { kind: "delta", fields },
+      { ...input, skipsMalformed: false },
+    ))
+      for await (const limit of paced(stored))
+        for (const row of records as Record<string, unknown>[]) check(limit, row[limit.name]);
   }
 }
 

@@ -318,6 +318,10 @@ export class CoordinatorClient {
     this.#link?.close("the client is done");
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   async #dial(url: string, token: string, signal?: AbortSignal): Promise<void> {
     this.#link = await this.#surroundings.network.dial<CoordinatorToClient, ClientToCoordinator>(
       { url, path: clientPath, token, frameBytesMax, ...(signal && { signal }) },

@@ -13,17 +13,13 @@ export interface ReplayedJob {
 /** @throws `JOB_UNKNOWN`, `JOB_LOAD_FAILED`, and the errors of `CoordinatorClient.connect`. @internal */
 export function fetchJob(jobId: string, target: ClientOptions): Promise<ReplayedJob> {
   return whileLeadersChange(async () => {
-    const client = await CoordinatorClient.connect(target);
-    try {
-      const job = await client.request({ type: "getJob", jobId });
-      const spec = await client.request({ type: "getSpec", jobId });
-      if (job.type !== "job" || spec.type !== "spec")
-        throw new FanfoldError("INTERNAL", "Unexpected reply from the leader.");
-      const bundle = await client.request({ type: "getBundle", digest: spec.spec.bundle });
-      if (bundle.type !== "bundle") throw new FanfoldError("INTERNAL", "Unexpected reply from the leader.");
-      return { summary: job.job, spec: spec.spec, code: bundle.code };
-    } finally {
-      client.close();
-    }
+    using client = await CoordinatorClient.connect(target);
+    const job = await client.request({ type: "getJob", jobId });
+    const spec = await client.request({ type: "getSpec", jobId });
+    if (job.type !== "job" || spec.type !== "spec")
+      throw new FanfoldError("INTERNAL", "Unexpected reply from the leader.");
+    const bundle = await client.request({ type: "getBundle", digest: spec.spec.bundle });
+    if (bundle.type !== "bundle") throw new FanfoldError("INTERNAL", "Unexpected reply from the leader.");
+    return { summary: job.job, spec: spec.spec, code: bundle.code };
   });
 }

@@ -20,12 +20,8 @@ export async function retryJob(jobId: string, options: RetryOptions): Promise<Jo
   const { yes, ...target } = options;
   const request = { key: retryKey(jobId, randomUUID()), ...(yes === true && { isConfirmed: yes }) };
   const again = await whileLeadersChange(async () => {
-    const client = await CoordinatorClient.connect(target);
-    try {
-      return await submitAgain(client, jobId, request);
-    } finally {
-      client.close();
-    }
+    using client = await CoordinatorClient.connect(target);
+    return await submitAgain(client, jobId, request);
   });
   const run = new JobRun({ ...target, jobId: again });
   await run.follow();

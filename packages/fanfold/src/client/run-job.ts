@@ -16,7 +16,7 @@ import {
 import { encodeValue } from "@fanfold/records";
 import { foldersOf, type JobSpec } from "@fanfold/scheduler";
 import { needsStoreRun, resolveLocation, StoreRun } from "@fanfold/stores";
-import { handOverListings, makeTemporaryFolder } from "@fanfold/tables";
+import { handOverListings, temporaryFolder } from "@fanfold/tables";
 import { pinVariables, unpinVariables } from "@fanfold/worker";
 import { checkCall } from "../call-options.js";
 import { warnCaller } from "../process-warnings.js";
@@ -324,43 +324,39 @@ async function submitFile<J extends AnyJob | AnyPipeline>(
   const { storeRun } = options;
   const secrets = sealedSecretsOf(options);
   const bundle = await sharedBundle(jobFile, options);
-  const dir = makeTemporaryFolder("fanfold-submit-");
-  try {
-    const { collectRecords = options.out === undefined } = options;
-    const definition = await sharedDefinition(bundle, dir);
-    const prepared = await inTurn(() =>
-      prepareRun(bundle, options, { dir, definition, collectRecords, storeRun }),
-    );
-    const held = (collectRecords || options.out === undefined) && { holdsOutput: true as const };
-    const target = targetIn(options);
-    const brought = await broughtFor(target, bundle, options, { dir });
-    const { bundle: listing, fields } = brought.finish();
-    const spec = {
-      ...prepared.spec,
-      ...fields,
-      ...secrets.fields,
-      options: { ...prepared.spec.options, ...held },
-    };
-    const sent = await forCluster({ ...prepared, bundle: listing, spec }, options, target);
-    const jobId = await submit(
-      sent.spec,
-      [...brought.uploads, sent.bundle, ...secrets.uploads],
-      target,
-      options.key,
-    );
-    const run = new JobRun<J>({
-      ...target,
-      jobId,
-      ...outputFactsOf(spec),
-      withLine: stepLinesOf(prepared.steps),
-      checksOutput: true,
-      storeUsage: storeRun.meter.usage,
-    });
-    await run.follow();
-    return run;
-  } finally {
-    rmSync(dir, { recursive: true, force: true });
-  }
+  using dir = temporaryFolder("fanfold-submit-");
+  const { collectRecords = options.out === undefined } = options;
+  const definition = await sharedDefinition(bundle, dir.path);
+  const prepared = await inTurn(() =>
+    prepareRun(bundle, options, { dir: dir.path, definition, collectRecords, storeRun }),
+  );
+  const held = (collectRecords || options.out === undefined) && { holdsOutput: true as const };
+  const target = targetIn(options);
+  const brought = await broughtFor(target, bundle, options, { dir: dir.path });
+  const { bundle: listing, fields } = brought.finish();
+  const spec = {
+    ...prepared.spec,
+    ...fields,
+    ...secrets.fields,
+    options: { ...prepared.spec.options, ...held },
+  };
+  const sent = await forCluster({ ...prepared, bundle: listing, spec }, options, target);
+  const jobId = await submit(
+    sent.spec,
+    [...brought.uploads, sent.bundle, ...secrets.uploads],
+    target,
+    options.key,
+  );
+  const run = new JobRun<J>({
+    ...target,
+    jobId,
+    ...outputFactsOf(spec),
+    withLine: stepLinesOf(prepared.steps),
+    checksOutput: true,
+    storeUsage: storeRun.meter.usage,
+  });
+  await run.follow();
+  return run;
 }
 
 /** Repeats the submission until a leader accepts it. The key ensures that only one job is created. */

@@ -10,13 +10,13 @@ import {
   scheduleActions,
 } from "@fanfold/protocol";
 import type { RunPolicy, ScheduleSummary } from "@fanfold/scheduler";
+import { temporaryFolder } from "@fanfold/tables";
 import { checkCall } from "../call-options.js";
 import { warnCaller } from "../process-warnings.js";
 import { sealedSecretsOf, type Upload } from "../submission/brought.js";
 import { bundleJob, pathOf } from "../submission/bundle-job.js";
 import { prepareRuns } from "../submission/prepare-runs.js";
 import { type Prepared, type SubmitOptions, submitOptions } from "../submission/submission.js";
-import { temporaryFolder } from "../temporary-folder.js";
 import { type ClientOptions, clientOptions, targetIn } from "./coordinator-client.js";
 import { checkScheduledTables } from "./scheduled-tables.js";
 import { forCluster } from "./unshared-files.js";

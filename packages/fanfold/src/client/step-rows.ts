@@ -32,15 +32,11 @@ export async function* stepRows(
 type Request = Parameters<CoordinatorClient["request"]>[0];
 
 async function linesOf(request: Request, target: ClientOptions): Promise<readonly string[]> {
-  const client = await CoordinatorClient.connect(target);
-  try {
-    const answer = await client.request(request);
-    if (answer.type !== "rows")
-      throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${answer.type}.`);
-    return Buffer.from(answer.lines).toString("utf8").split("\n").slice(0, -1);
-  } finally {
-    client.close();
-  }
+  using client = await CoordinatorClient.connect(target);
+  const answer = await client.request(request);
+  if (answer.type !== "rows")
+    throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${answer.type}.`);
+  return Buffer.from(answer.lines).toString("utf8").split("\n").slice(0, -1);
 }
 
 async function stageOf(
@@ -48,30 +44,26 @@ async function stageOf(
   step: string,
   target: ClientOptions,
 ): Promise<JobSummary["stages"][number]> {
-  const client = await CoordinatorClient.connect(target);
-  try {
-    const answer = await client.request({ type: "getJob", jobId });
-    if (answer.type !== "job")
-      throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${answer.type}.`);
-    const stages = answer.job.stages.filter(({ kind, name }) => kind !== "sample" && name !== undefined);
-    const found = stages.find(({ name, within }) => name === step || within?.includes(step));
-    if (found !== undefined) return found;
-    if (stages.length === 0)
-      throw new FanfoldError(
-        "USAGE",
-        `Job ${jobId} has no steps to show: it is not a pipeline, or its input has not been listed yet.`,
-      );
-    const names = [
-      ...new Set(
-        stages.flatMap((stage) => [stageLabel(stage), ...(stage.within ?? []).map((name) => `"${name}"`)]),
-      ),
-    ];
-    const more = names.length > stepsShown ? `, and ${names.length - stepsShown} more` : "";
+  using client = await CoordinatorClient.connect(target);
+  const answer = await client.request({ type: "getJob", jobId });
+  if (answer.type !== "job")
+    throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${answer.type}.`);
+  const stages = answer.job.stages.filter(({ kind, name }) => kind !== "sample" && name !== undefined);
+  const found = stages.find(({ name, within }) => name === step || within?.includes(step));
+  if (found !== undefined) return found;
+  if (stages.length === 0)
     throw new FanfoldError(
       "USAGE",
-      `Job ${jobId} has no step "${step}". Available steps: ${names.slice(0, stepsShown).join(", ")}${more}.`,
+      `Job ${jobId} has no steps to show: it is not a pipeline, or its input has not been listed yet.`,
     );
-  } finally {
-    client.close();
-  }
+  const names = [
+    ...new Set(
+      stages.flatMap((stage) => [stageLabel(stage), ...(stage.within ?? []).map((name) => `"${name}"`)]),
+    ),
+  ];
+  const more = names.length > stepsShown ? `, and ${names.length - stepsShown} more` : "";
+  throw new FanfoldError(
+    "USAGE",
+    `Job ${jobId} has no step "${step}". Available steps: ${names.slice(0, stepsShown).join(", ")}${more}.`,
+  );
 }

@@ -17,7 +17,7 @@ import {
 } from "@fanfold/job";
 import { planWarnings } from "@fanfold/planner";
 import type { RecordBatch, RecordSink } from "@fanfold/records";
-import { temporaryFolder } from "../temporary-folder.js";
+import { temporaryFolder } from "@fanfold/tables";
 import { type Answer, AnswerBuilder } from "./answer.js";
 import type { Arrangement } from "./arrangement.js";
 

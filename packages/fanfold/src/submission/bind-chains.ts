@@ -1,7 +1,7 @@
 /** Makes the decisions about a job of chains that only the client can make: its name, its paths and its guessed readers. */
 
 import { createHash } from "node:crypto";
-import { rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { DueTimes } from "@fanfold/coordinator";
 import { withChainBinding } from "@fanfold/dataflow";
@@ -17,7 +17,7 @@ import {
   undatedName,
 } from "@fanfold/planner";
 import { inStoreRunAt, resolveLocation, type StoreRun } from "@fanfold/stores";
-import { guessReader, makeTemporaryFolder, type SkipLimits, withTableFields } from "@fanfold/tables";
+import { guessReader, type SkipLimits, temporaryFolder, withTableFields } from "@fanfold/tables";
 import { loadExport, registerTableKinds } from "@fanfold/worker";
 import { warnCaller } from "../process-warnings.js";
 import { changesWithTime, earlierPaths, guessFromLatest } from "./earlier-paths.js";
@@ -126,9 +126,9 @@ async function chainsOf(
   place: BindingOptions["place"],
 ): Promise<{ readonly chains: ChainPipeline | undefined; readonly exported: unknown }> {
   const { code, digest, jobFile } = bundle;
-  const dir = makeTemporaryFolder("fanfold-job-");
+  using dir = temporaryFolder("fanfold-job-");
   try {
-    const path = (await place?.(bundle)) ?? join(dir, `${digest}.mjs`);
+    const path = (await place?.(bundle)) ?? join(dir.path, `${digest}.mjs`);
     if (place === undefined) writeFileSync(path, code);
     const { exported } = await loadExport(path, jobFile);
     return { chains: exportedChains(exported, params), exported };
@@ -139,8 +139,6 @@ async function chainsOf(
       `The function that ${jobFile} exports threw ${describeThrown(cause)}`,
       { cause },
     );
-  } finally {
-    rmSync(dir, { recursive: true, force: true });
   }
 }
 

@@ -153,20 +153,6 @@ interface Place {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** @throws the same errors as `prepareRun`; `USAGE` for a pipeline. @internal */
-export async function prepareSubmission(
-  bundle: Bundle,
-  options: SubmitOptions,
-  place: Place,
-): Promise<Submission> {
-  const prepared = await prepareRun(bundle, options, place);
-  if (prepared.steps === undefined) return prepared;
-  throw new FanfoldError(
-    "USAGE",
-    `${bundle.jobFile} is a pipeline, and this works only for jobs made with defineJob().`,
-  );
-}
-
 /**
  * Loads a job or pipeline from its bundle, and builds its spec. @throws `JOB_LOAD_FAILED`,
  * `JOB_NO_DEFAULT_EXPORT`, `JOB_INVALID`, `PARAMS_INVALID`, `USAGE`, `PLAN_DIFFERS`.

@@ -5,9 +5,8 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { createSinkFactory } from "@fanfold/formats";
 import { loggedReader, type Reader, readerFacts, type Split, type Writer } from "@fanfold/job";
-import { createRecordSource, planSplits } from "@fanfold/tables";
+import { createRecordSource, planSplits, temporaryFolder } from "@fanfold/tables";
 import { printWarning } from "../process-warnings.js";
-import { temporaryFolder } from "../temporary-folder.js";
 import { broken, type ContractCase, expectEqual } from "./contract.js";
 
 export interface FormatContractOptions<T> {

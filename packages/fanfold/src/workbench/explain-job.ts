@@ -3,7 +3,6 @@
  * and the `splits` functions of its sources.
  */
 
-import { rmSync } from "node:fs";
 import { type Compiled, compile } from "@fanfold/dataflow";
 import {
   type AnyJob,
@@ -27,7 +26,7 @@ import {
   taskCacheOf,
 } from "@fanfold/scheduler";
 import { resolveLocation } from "@fanfold/stores";
-import { makeTemporaryFolder, partsOfSplit, tableOf } from "@fanfold/tables";
+import { partsOfSplit, tableOf, temporaryFolder } from "@fanfold/tables";
 import { defaultSlots, forecastOf, resolveParams } from "@fanfold/worker";
 import { checkCall } from "../call-options.js";
 import { runOptions } from "../client/run-job.js";
@@ -133,12 +132,12 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
   // It accepts all options of `runJob`, so that one object serves both calls.
   checkCall("explainJob", options, runOptions);
   const bundle = await bundleJob(module, options);
-  const dir = makeTemporaryFolder("fanfold-explain-");
+  using dir = temporaryFolder("fanfold-explain-");
   try {
     const { incremental = false, collectRecords = true, out } = options;
     const cache = incremental && { cacheDir: cacheDirOf(options.cacheDir, out) };
-    const place = { dir, collectRecords: incremental && collectRecords };
-    const prepared = await prepareRun(bundle, { ...options, ...cache, out: dir }, place);
+    const place = { dir: dir.path, collectRecords: incremental && collectRecords };
+    const prepared = await prepareRun(bundle, { ...options, ...cache, out: dir.path }, place);
     const { spec } = prepared;
     const { inputs, reader, sources = [{ inputs, reader }] } = spec;
     const definition = prepared.steps === undefined ? prepared.job : prepared.pipeline;
@@ -161,7 +160,7 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
       ),
     );
     const asked = spec.options.reducers;
-    const { partitions, isRaised, reuse } = await tasksOf(prepared, { splits, slots: cores, dir });
+    const { partitions, isRaised, reuse } = await tasksOf(prepared, { splits, slots: cores, dir: dir.path });
     const parts =
       prepared.steps === undefined
         ? partsOfJob(prepared.job, spec, looked[0]!)
@@ -204,8 +203,6 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
     };
   } catch (error) {
     throw FanfoldError.from(error);
-  } finally {
-    rmSync(dir, { recursive: true, force: true });
   }
 }
 

@@ -173,13 +173,9 @@ async function eachRow(
   request: Pick<ParquetInput, "view" | "where">,
   take: (row: Readonly<Record<string, unknown>>, number: number) => void,
 ): Promise<void> {
-  const input = await openRange(range);
-  try {
-    const spec = { kind: "iceberg", fields: columns.map(fieldOf) };
-    for await (const batch of parquetBatches(spec, { ...input, ...request, skipsMalformed: false }))
-      for (const [index, row] of batch.records.entries())
-        take(row as Record<string, unknown>, batch.offsetOf(index));
-  } finally {
-    input.close();
-  }
+  using input = await openRange(range);
+  const spec = { kind: "iceberg", fields: columns.map(fieldOf) };
+  for await (const batch of parquetBatches(spec, { ...input, ...request, skipsMalformed: false }))
+    for (const [index, row] of batch.records.entries())
+      take(row as Record<string, unknown>, batch.offsetOf(index));
 }

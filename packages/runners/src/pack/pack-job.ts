@@ -14,7 +14,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { FanfoldError } from "@fanfold/job";
 import { builtInSchemes, outputError } from "@fanfold/stores";
-import { makeTemporaryFolder } from "@fanfold/tables";
+import { temporaryFolder } from "@fanfold/tables";
 import { abiMark, unpackArchive } from "@fanfold/worker";
 import type { BundleOptions } from "fanfold";
 import { broughtToPack } from "fanfold/internal";
@@ -59,10 +59,14 @@ export async function packJob(jobFile: string, options: PackOptions): Promise<Pa
   const taken = [main, archive].find((path) => existsSync(path));
   if (taken !== undefined && !(taken === main && readFileSync(main, "utf8").startsWith(banner)))
     throw new FanfoldError("OUTPUT_EXISTS", `${taken} is not from fanfold pack. Choose another folder.`);
-  const dir = makeTemporaryFolder("fanfold-pack-");
+  using dir = temporaryFolder("fanfold-pack-");
   try {
-    const [node, home, id] = [packedNodeOf(options.node, dir), join(dir, "home"), `fanfold-${randomUUID()}`];
-    const libraries = await fill(home, jobFile, { ...options, node, dir });
+    const [node, home, id] = [
+      packedNodeOf(options.node, dir.path),
+      join(dir.path, "home"),
+      `fanfold-${randomUUID()}`,
+    ];
+    const libraries = await fill(home, jobFile, { ...options, node, dir: dir.path });
     writeFileSync(join(home, id), "");
     const { platform } = node;
     const pack = { id, platform, command: `runtime/fanfold/${command}`, task: `runtime/fanfold/${task}` };
@@ -75,8 +79,6 @@ export async function packJob(jobFile: string, options: PackOptions): Promise<Pa
     return { main, archive, platform, libraries };
   } catch (error) {
     throw error instanceof FanfoldError ? error : outputError(options.out, error);
-  } finally {
-    rmSync(dir, { recursive: true, force: true });
   }
 }
 

@@ -3,7 +3,7 @@
  * client.
  */
 
-import { closeSync, mkdtempSync, openSync, readSync, rmSync } from "node:fs";
+import { mkdtempSync, openSync, readSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readSegmentIndex, type TaskOutcome } from "@fanfold/dataflow";
@@ -17,6 +17,7 @@ import {
   segmentPartitions,
 } from "@fanfold/job";
 import { boundariesOf } from "@fanfold/placement";
+import { descriptor } from "@fanfold/records";
 import { noteSkipped, type Skips, skippedUpTo } from "@fanfold/scheduler";
 import { deliverOutputs } from "@fanfold/tables";
 import { RowInquiry, reportOf, SecretMask, withFileAdvice } from "@fanfold/worker";
@@ -200,18 +201,14 @@ async function sendSegment(
   { send }: Pick<TaskLinks, "send">,
 ): Promise<void> {
   const index = readSegmentIndex(path);
-  const file = openSync(path, "r");
-  try {
-    for (let route = 0; route < routes; route += 1) {
-      const { offset: start, bytes: total } = index.partition(route);
-      for (let offset = 0; offset < total; offset += blockBytesMax) {
-        const bytes = Buffer.allocUnsafe(Math.min(blockBytesMax, total - offset));
-        for (let at = 0; at < bytes.length;)
-          at += readSync(file, bytes, at, bytes.length - at, start + offset + at);
-        await send({ route, task, offset, total, bytes });
-      }
+  using file = descriptor(openSync(path, "r"));
+  for (let route = 0; route < routes; route += 1) {
+    const { offset: start, bytes: total } = index.partition(route);
+    for (let offset = 0; offset < total; offset += blockBytesMax) {
+      const bytes = Buffer.allocUnsafe(Math.min(blockBytesMax, total - offset));
+      for (let at = 0; at < bytes.length;)
+        at += readSync(file.fd, bytes, at, bytes.length - at, start + offset + at);
+      await send({ route, task, offset, total, bytes });
     }
-  } finally {
-    closeSync(file);
   }
 }

@@ -233,6 +233,10 @@ export class DiskSort<T> {
     this.#spill.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   #spillRun(): void {
     const { start } = this.#spill.append(noBytes);
     const [values, block] = [this.#values, this.#block ?? Buffer.allocUnsafe(blockBytes)];

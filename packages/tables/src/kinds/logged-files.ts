@@ -41,13 +41,9 @@ export async function* loggedBatches(
   };
   for await (const range of readAhead(ranges, plan, memory)) {
     const view = { columns: views.columnsOf(range), isDeleted: await views.deletedIn(range) };
-    const input = await openRange(range);
-    try {
-      yield* parquetBatches(spec, { ...input, view, skipsMalformed, reads, paths, where, warn, memory });
-      await input.file.checkUnchanged();
-    } finally {
-      input.close();
-    }
+    using input = await openRange(range);
+    yield* parquetBatches(spec, { ...input, view, skipsMalformed, reads, paths, where, warn, memory });
+    await input.file.checkUnchanged();
   }
 }
 
@@ -57,13 +53,9 @@ export async function describeLogged(
   views: FileViews,
   { where }: ScanRequest,
 ): Promise<string | undefined> {
-  const input = await openRange(await locatedFile(range));
-  try {
-    return (await describeParquet(reader, { ...input, view: { columns: views.columnsOf(range) }, where }))
-      .written;
-  } finally {
-    input.close();
-  }
+  using input = await openRange(await locatedFile(range));
+  return (await describeParquet(reader, { ...input, view: { columns: views.columnsOf(range) }, where }))
+    .written;
 }
 
 /**

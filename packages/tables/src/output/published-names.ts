@@ -53,22 +53,18 @@ export async function* namedFiles(
     return { winners: [winner], file: manifestFileOf(name, task, winner) };
   };
   const plain = new Map<string, NamedFile>();
-  const listed = new DiskSort<NamedFile>(() => folder);
-  try {
-    for await (const { task, winner, isListed } of winnersOf(request, read)) {
-      const each = named(task, winner);
-      const { name } = each.file;
-      if (isListed) listed.add(name, each);
-      else plain.set(name, plain.has(name) ? joined(plain.get(name)!, each) : each);
-    }
-    yield* paced(plain.values());
-    const ownNames = new OwnNames(plain.keys());
-    for await (const [name, pieces] of paced(listed.entries())) {
-      if (pieces.some(({ winners }) => winners[0].ownName !== undefined)) ownNames.check(name, pieces.length);
-      yield pieces.reduce(joined);
-    }
-  } finally {
-    listed.close();
+  using listed = new DiskSort<NamedFile>(() => folder);
+  for await (const { task, winner, isListed } of winnersOf(request, read)) {
+    const each = named(task, winner);
+    const { name } = each.file;
+    if (isListed) listed.add(name, each);
+    else plain.set(name, plain.has(name) ? joined(plain.get(name)!, each) : each);
+  }
+  yield* paced(plain.values());
+  const ownNames = new OwnNames(plain.keys());
+  for await (const [name, pieces] of paced(listed.entries())) {
+    if (pieces.some(({ winners }) => winners[0].ownName !== undefined)) ownNames.check(name, pieces.length);
+    yield pieces.reduce(joined);
   }
 }
 

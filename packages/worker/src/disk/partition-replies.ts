@@ -1,8 +1,10 @@
 /** Reads the answer to one fetch: a partition's part of the requested segments. Small parts share their messages. */
+
 import { closeSync } from "node:fs";
 import { encodeOutline, type OpenPart, spansOf } from "@fanfold/dataflow";
 import { FanfoldError } from "@fanfold/job";
 import { chunkBytesMax, type ShuffleReply, type ShuffleRequest } from "@fanfold/protocol";
+import { descriptor } from "@fanfold/records";
 import { segmentIn } from "./data-folder.js";
 import { openPart, readOpenRange, type SegmentCache, type SegmentPart } from "./segment-cache.js";
 
@@ -69,12 +71,8 @@ function blocksOf(
 }
 
 function reading<T>(part: SegmentPart, mapTask: number, use: (open: OpenPart) => T): T {
-  const file = openPart(part);
-  try {
-    return use({ ...part, mapTask, read: (start, end) => readOpenRange(file, part.path, start, end) });
-  } finally {
-    closeSync(file);
-  }
+  using file = descriptor(openPart(part));
+  return use({ ...part, mapTask, read: (start, end) => readOpenRange(file.fd, part.path, start, end) });
 }
 
 function* fileReplies(file: number, part: SegmentPart, batch: Batch): ReplyBatches {

@@ -3,9 +3,11 @@
  * segment, so in a wide shuffle, opening the files and reading their indexes would cost far more than the records do. A segment never
  * changes under its path.
  */
+
 import { closeSync, fstatSync, openSync, readSync, statSync } from "node:fs";
 import { readSegmentIndex, type SegmentIndex } from "@fanfold/dataflow";
 import { FanfoldError } from "@fanfold/job";
+import { descriptor } from "@fanfold/records";
 
 /**
  * The maximum size of one partition of a segment that counts as tiny. Up to this size, the system calls cost
@@ -139,12 +141,8 @@ function dataBytesOf(index: SegmentIndex): number {
 
 /** Returns the bytes `[start, end)` of a segment file. @throws `SEGMENT_CORRUPT`, and the system's errors */
 export function readRange(path: string, start: number, end: number): Buffer {
-  const file = openSync(path, "r");
-  try {
-    return readOpenRange(file, path, start, end);
-  } finally {
-    closeSync(file);
-  }
+  using file = descriptor(openSync(path, "r"));
+  return readOpenRange(file.fd, path, start, end);
 }
 
 /** Like `readRange`, for a file that is open. */

@@ -1,5 +1,7 @@
 /** Moves the rows of a previewed step from the attempt's output file into its report. */
-import { closeSync, openSync, readSync } from "node:fs";
+
+import { openSync, readSync } from "node:fs";
+import { descriptor } from "@fanfold/records";
 import type { TaskResult } from "@fanfold/scheduler";
 
 /** Rows beyond this size are dropped. No row is cut in half. */
@@ -23,10 +25,6 @@ export function withShownRows(result: TaskResult, rowsMax: number): TaskResult {
 
 function startOf(path: string, bytes: number): Buffer {
   const lines = Buffer.alloc(bytes);
-  const file = openSync(path, "r");
-  try {
-    return lines.subarray(0, readSync(file, lines, 0, bytes, 0));
-  } finally {
-    closeSync(file);
-  }
+  using file = descriptor(openSync(path, "r"));
+  return lines.subarray(0, readSync(file.fd, lines, 0, bytes, 0));
 }

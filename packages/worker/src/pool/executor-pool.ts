@@ -165,10 +165,6 @@ export class ExecutorPool {
     while (this.#starts < this.#width.value) this.#spawn();
   }
 
-  get runningCount(): number {
-    return this.#queue.length + this.busy.length;
-  }
-
   get busy(): BusyExecutor[] {
     return [...this.#executors].flatMap(({ running, process }) =>
       running === undefined || process === undefined ? [] : { attempt: running.attempt, process },

@@ -2,7 +2,8 @@
  * Fetches a partition's part of every map output for the merge, as slices of files. Segments on this machine are read
  * in place. The rest is streamed from other workers, over one link each.
  */
-import { closeSync, openSync } from "node:fs";
+
+import { openSync } from "node:fs";
 import { join } from "node:path";
 import type { SegmentSlice } from "@fanfold/dataflow";
 import { type ErrorReport, FanfoldError } from "@fanfold/job";
@@ -14,6 +15,7 @@ import {
   type ShuffleReply,
   type ShuffleRequest,
 } from "@fanfold/protocol";
+import { descriptor } from "@fanfold/records";
 import type { AssignedRead, MapOutputEntry, MapOutputRef } from "@fanfold/scheduler";
 import { outputError } from "@fanfold/stores";
 import { type Clock, type Link, type Network, systemSurroundings } from "@fanfold/transport";
@@ -231,15 +233,11 @@ async function fetchFrom(
   if (holder?.shuffleUrl === undefined) {
     return { code: "SEGMENT_UNAVAILABLE", message: "the worker that holds it is disconnected" };
   }
-  const file = openSync(target.path, "w");
-  try {
-    return await receive({ shuffleUrl: holder.shuffleUrl, token: holder.token }, entries, request, {
-      ...target,
-      file,
-    });
-  } finally {
-    closeSync(file);
-  }
+  using file = descriptor(openSync(target.path, "w"));
+  return await receive({ shuffleUrl: holder.shuffleUrl, token: holder.token }, entries, request, {
+    ...target,
+    file: file.fd,
+  });
 }
 
 async function receive(

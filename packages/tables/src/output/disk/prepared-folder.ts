@@ -214,11 +214,7 @@ export function newFilesOnDisk(request: PublishRequest, afterStep: AfterStep): N
 }
 
 export async function writeDurably(path: string, text: AsyncIterable<string>): Promise<void> {
-  const handle = await open(path, "w");
-  try {
-    for await (const chunk of text) await handle.writeFile(chunk);
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(path, "w");
+  for await (const chunk of text) await handle.writeFile(chunk);
+  await handle.sync();
 }

@@ -1,5 +1,5 @@
 /** Creates folders for temporary files, in the system's temporary folder or in one that the user chooses. */
-import { mkdtempSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { outputError } from "@fanfold/stores";
@@ -19,4 +19,10 @@ export function makeTemporaryFolder(prefix: string, parent: string = tmpdir()): 
   } catch (error) {
     throw outputError(path, error, "temporary files");
   }
+}
+
+/** Like `makeTemporaryFolder`, for a folder that is removed at the end of the block. */
+export function temporaryFolder(prefix: string): Disposable & { readonly path: string } {
+  const path = makeTemporaryFolder(prefix);
+  return { path, [Symbol.dispose]: () => rmSync(path, { recursive: true, force: true }) };
 }

@@ -190,15 +190,11 @@ function filesAtATime(sizes: readonly number[]): number {
 
 async function* partsOfFile(path: string, bytes: number): AsyncGenerator<Buffer> {
   const partBytes = Math.max(partBytesLeast, Math.ceil(bytes / partsMax / mebibyte) * mebibyte);
-  const file = await open(path, "r");
-  try {
-    for (let start = 0; start === 0 || start < bytes; start += partBytes) {
-      const length = Math.min(partBytes, bytes - start);
-      const { buffer, bytesRead } = await file.read(Buffer.allocUnsafeSlow(length), 0, length, start);
-      if (bytesRead < length) throw new Error(`${path} became shorter while it was uploaded`);
-      yield buffer;
-    }
-  } finally {
-    await file.close();
+  await using file = await open(path, "r");
+  for (let start = 0; start === 0 || start < bytes; start += partBytes) {
+    const length = Math.min(partBytes, bytes - start);
+    const { buffer, bytesRead } = await file.read(Buffer.allocUnsafeSlow(length), 0, length, start);
+    if (bytesRead < length) throw new Error(`${path} became shorter while it was uploaded`);
+    yield buffer;
   }
 }

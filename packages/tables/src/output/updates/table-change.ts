@@ -289,15 +289,11 @@ export class TableChange {
   /** Refuses to overwrite a file, because that could not be undone if the job then failed. */
   async #checkOwnNames(): Promise<void> {
     if (!this.#hasOwnNames) return;
-    const names = new DiskSort<boolean>();
-    try {
-      for (const files of [this.#oldFiles(), this.#new.list()])
-        for await (const { name } of files) names.add(name, true);
-      for await (const [name, uses] of paced(names.entries()))
-        if (uses.length > 1) throw nameTaken(this.#site.out, name);
-    } finally {
-      names.close();
-    }
+    using names = new DiskSort<boolean>();
+    for (const files of [this.#oldFiles(), this.#new.list()])
+      for await (const { name } of files) names.add(name, true);
+    for await (const [name, uses] of paced(names.entries()))
+      if (uses.length > 1) throw nameTaken(this.#site.out, name);
   }
 
   /** Fails if a new file would overwrite one that no manifest lists. Call it before any file is moved. */
