@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 
 const root = "packages/formats/src/";
 /** All formats may import these folders. */
-const sharedFolders: readonly string[] = ["text", "columns", "archives"];
+const sharedFolders: readonly string[] = ["text", "columns", "values", "archives"];
 /** A format that imported the table would import all others. */
 const table = `${root}known-formats.js`;
 

@@ -118,6 +118,7 @@ const floors: Readonly<Record<string, readonly string[]>> = {
   simulation: ["rehearsal", "actors", "machines", "world"],
   cli: [
     "verbs",
+    "admin",
     "commands",
     "settings",
     "joining",
@@ -130,7 +131,7 @@ const floors: Readonly<Record<string, readonly string[]>> = {
   ],
   planner: ["chain", "builder", "rules", "stages", "steps", "effects", "source"],
   records: ["rows", "scan", "hash", "kernel", "codec"],
-  stores: ["objects", "bytes", "disk"],
+  stores: ["objects", "services", "requests", "places", "bytes", "disk"],
   tables: ["survey", "kinds", "output", "input"],
   dataflow: [
     "runs",

@@ -13,7 +13,7 @@ import { storeContract } from "fanfold/testing";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import type { ObjectStore, StoreDefinition } from "../../packages/stores/dist/index.js";
 import { type ProbedStore, removeObjects } from "../../packages/stores/src/index.js";
-import type { DelimitedStore } from "../../packages/stores/src/objects/tree-listing.js";
+import type { DelimitedStore } from "../../packages/stores/src/services/tree-listing.js";
 import { type Fault, startProxy } from "../../packages/stores/test/s3-server.js";
 import { publish } from "../../packages/tables/dist/index.js";
 import { storeSite } from "../../packages/tables/dist/output/objects/store-site.js";

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, vi } from "vitest";
 import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { useAccess } from "../../packages/stores/dist/index.js";
-import { GoogleStore, google } from "../../packages/stores/dist/objects/google-store.js";
+import { GoogleStore, google } from "../../packages/stores/dist/services/google-store.js";
 import { bucket, testCloud } from "./cloud-suite.js";
 import { type Emulator, fakeGcs, isInstalled, startFakeGcs } from "./emulators.js";
 

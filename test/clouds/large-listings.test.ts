@@ -1,7 +1,7 @@
 /** Trees of several pages on a real service. `bash .ci/all seaweedfs` runs this on the second one. */
 import { beforeAll, describe, expect, test, vi } from "vitest";
 import { inParallel, useS3Access } from "../../packages/stores/src/index.js";
-import { askS3 } from "../../packages/stores/src/objects/s3-requests.js";
+import { askS3 } from "../../packages/stores/src/services/s3-requests.js";
 import { keys, s3Problem, sharedS3 } from "../../packages/stores/test/s3-server.js";
 import { listInputFiles } from "../../packages/tables/src/input/input-files.js";
 import { seeds } from "../sweeps.js";

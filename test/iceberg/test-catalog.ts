@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, vi } from "vitest";
-import { askS3 } from "../../packages/stores/src/objects/s3-requests.js";
+import { askS3 } from "../../packages/stores/src/services/s3-requests.js";
 import { keys, sharedS3 } from "../../packages/stores/test/s3-server.js";
 import { IcebergCatalog } from "../../scripts/iceberg/iceberg-catalog.js";
 import { Pyiceberg, Spark } from "./oracles.js";

@@ -1,7 +1,7 @@
 /** After each event of a random week, every row is in every output once, or the run has refused, changed nothing, and named a way on. */
 import { afterAll, beforeAll, describe, it, onTestFinished, vi } from "vitest";
 import { hasPython } from "../../packages/formats/test/python.js";
-import { askS3 } from "../../packages/stores/src/objects/s3-requests.js";
+import { askS3 } from "../../packages/stores/src/services/s3-requests.js";
 import { keys, s3Problem, sharedS3 } from "../../packages/stores/test/s3-server.js";
 import { KafkaCluster } from "../../scripts/kafka/kafka-cluster.js";
 import { canTestPyiceberg } from "../iceberg/oracles.js";

@@ -6,8 +6,8 @@ import { csv, delta, from, newFiles } from "fanfold";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasPython } from "../../packages/formats/test/python.js";
 import { useS3Access } from "../../packages/stores/src/index.js";
-import { askS3 } from "../../packages/stores/src/objects/s3-requests.js";
-import { S3Store } from "../../packages/stores/src/objects/s3-store.js";
+import { askS3 } from "../../packages/stores/src/services/s3-requests.js";
+import { S3Store } from "../../packages/stores/src/services/s3-store.js";
 import {
   type FaultyProxy,
   keys,

@@ -14,7 +14,7 @@ import type { ColumnDeclaration } from "fanfold";
 import { type DuckdbOptions, duckdb } from "fanfold/duckdb";
 import { describe, expect, it } from "vitest";
 import { useS3Access } from "../../packages/stores/dist/index.js";
-import { askS3 } from "../../packages/stores/dist/objects/s3-requests.js";
+import { askS3 } from "../../packages/stores/dist/services/s3-requests.js";
 import { keys, s3Problem, sharedS3 } from "../../packages/stores/test/s3-server.js";
 import {
   createRecordSource,

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { createCertificates } from "../src/commands/certs.js";
+import { createCertificates } from "../src/admin/certs.js";
 
 it("never writes a certificate and a key to one file, and names a missing key of the authority", async () => {
   const dir = mkdtempSync(join(tmpdir(), "fanfold-certs-"));

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { connect, createServer } from "node:tls";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { hasProgram } from "../../../test/programs.js";
-import { createCertificates } from "../src/commands/certs.js";
+import { createCertificates } from "../src/admin/certs.js";
 
 const dir = mkdtempSync(join(tmpdir(), "fanfold-certs-"));
 const at = (name: string): string => join(dir, name);

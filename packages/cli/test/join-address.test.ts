@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { joinAddress } from "../src/commands/invitations.js";
+import { joinAddress } from "../src/admin/invitations.js";
 
 it("names the leader in an invitation, or a reachable coordinator while there is none", () => {
   const replicas = ["a", "b", "c"].map((id) => ({

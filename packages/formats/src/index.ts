@@ -1,14 +1,8 @@
 export { archiveCuts } from "./archives/archive-files.js";
 export { type MemberRange, memberRanges } from "./archives/member-ranges.js";
 export { readRecords } from "./binary/record-file.js";
-export { type CellOptions, cellValue, currencyIn, nullText, numberTextOf } from "./columns/cell-values.js";
 export { ColumnNames } from "./columns/column-names.js";
 export { type ColumnType, declaredValues, lacksType, namingFormat } from "./columns/column-types.js";
-export { DatePattern, readIso } from "./columns/date-pattern.js";
-export { patternsFitting } from "./columns/date-values.js";
-export { isFields, jsonTextOf } from "./columns/json-text.js";
-export { exactValue } from "./columns/json-values.js";
-export { openShape } from "./columns/open-numbers.js";
 export {
   checkStoredRange,
   type FormType,
@@ -17,7 +11,6 @@ export {
   withStoredForms,
 } from "./columns/stored-forms.js";
 export { listOf, type StoredPart, storedPart } from "./columns/stored-parts.js";
-export { decimalText, floorDivided, isoText, timeText, uuidText } from "./columns/stored-values.js";
 export { commentAbove, findHeader, firstRowOf } from "./columns/table-header.js";
 export type { StoredType } from "./columns/table-rows.js";
 export {
@@ -31,8 +24,6 @@ export {
   schemaNotePath,
 } from "./columns/table-schema.js";
 export { declaredBounds, type FieldBounds, mayMatch, type StoredBounds } from "./columns/value-bounds.js";
-export { msPerDay } from "./columns/whole-days.js";
-export { isShortenedId, isWrittenAsDouble, wholeDigits } from "./columns/whole-numbers.js";
 export { findSeparator, separatorBesides, tryStyle } from "./csv/csv-separator.js";
 export { atLine, withRowNumber } from "./error-line.js";
 export { filesToLookInto } from "./fetch-plans.js";
@@ -79,5 +70,14 @@ export { fileRecords, lookIntoFile, type RecordSourceLimits } from "./record-sou
 export { createSinkFactory } from "./sink-factory.js";
 export { sourceFailed, withoutFunctions } from "./source-errors.js";
 export { type Beginning, TextStream } from "./text/text-stream.js";
+export { type CellOptions, cellValue, currencyIn, nullText, numberTextOf } from "./values/cell-values.js";
+export { DatePattern, readIso } from "./values/date-pattern.js";
+export { patternsFitting } from "./values/date-values.js";
+export { isFields, jsonTextOf } from "./values/json-text.js";
+export { exactValue } from "./values/json-values.js";
+export { openShape } from "./values/open-numbers.js";
+export { decimalText, floorDivided, isoText, timeText, uuidText } from "./values/stored-values.js";
+export { msPerDay } from "./values/whole-days.js";
+export { isShortenedId, isWrittenAsDouble, wholeDigits } from "./values/whole-numbers.js";
 export { writtenRows } from "./written-rows.js";
 export { isMissingCell, isNumberCell } from "./xlsx/sheet-records.js";

@@ -10,7 +10,6 @@ import type {
   SinkSummary,
 } from "@fanfold/records";
 import { declaredType, hasMap } from "./columns/column-types.js";
-import { isFields } from "./columns/json-text.js";
 import { infersTypes, type TableSpec } from "./columns/table-schema.js";
 import type { TableSink } from "./columns/table-sink.js";
 import { fileWriter } from "./folders/folder-columns.js";
@@ -18,6 +17,7 @@ import { FolderSink } from "./folders/folder-sink.js";
 import { RowFolders } from "./folders/row-folders.js";
 import { formatWriter } from "./known-formats.js";
 import { NumberedSink } from "./numbered-sink.js";
+import { isFields } from "./values/json-text.js";
 import { WideningSink } from "./widening-sink.js";
 
 /**

@@ -1,8 +1,8 @@
 /** The spellings of `dateFormat`, and the advice for texts and patterns that cannot be read. */
 import { csv, jsonLines } from "@fanfold/job";
 import { expect, it } from "vitest";
-import { DatePattern, readIso } from "../src/columns/date-pattern.js";
 import { folderDate } from "../src/folders/folder-names.js";
+import { DatePattern, readIso } from "../src/values/date-pattern.js";
 import { fileOf, rowsIn, temporaryFolder } from "./files.js";
 import { withWarnings } from "./warnings.js";
 

@@ -7,8 +7,8 @@ import { type ColumnBatch, putNumberText, rowsOf } from "@fanfold/records";
 import { parse } from "csv-parse/sync";
 import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { jsonTextOf } from "../src/columns/json-text.js";
-import { isoText } from "../src/columns/time-bytes.js";
+import { jsonTextOf } from "../src/values/json-text.js";
+import { isoText } from "../src/values/time-bytes.js";
 import { temporaryFolder } from "./files.js";
 import { kinds, openedSink, randomTable, seeded, ways, writtenEachWay } from "./random-tables.js";
 

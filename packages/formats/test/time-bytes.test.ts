@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { dateValue } from "../src/columns/date-values.js";
-import { isoTimeAt } from "../src/columns/time-bytes.js";
+import { dateValue } from "../src/values/date-values.js";
+import { isoTimeAt } from "../src/values/time-bytes.js";
 
 const read = (text: string, mayHaveTime = true) =>
   isoTimeAt(Buffer.from(`9${text}99`), 1, text.length, mayHaveTime);

@@ -1,6 +1,6 @@
 import { inStoreRun } from "@fanfold/stores";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { grantFor } from "../../stores/src/objects/granted-access.js";
+import { grantFor } from "../../stores/src/services/granted-access.js";
 import { VendedAccess } from "../src/catalog/vended-access.js";
 
 it("renews a table's credentials before they expire, and gives them to no other table or run", async () => {

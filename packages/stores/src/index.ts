@@ -80,14 +80,9 @@ export {
   useAttachedFiles,
   withAttachedFiles,
 } from "./objects/attached-files.js";
-export { catalogVariables } from "./objects/catalog-access.js";
-export { defineStore, type StoreDefinition } from "./objects/define-store.js";
-export { forgetDownloads } from "./objects/downloads.js";
 export { joinedSpans, overreadBytes, smallObjectBytes } from "./objects/fetched-spans.js";
 export { filesAt, isGone } from "./objects/files-at.js";
 export { chunksFrom, filesInStore, inputFilesInStore, startOf } from "./objects/files-in-store.js";
-export { type Grant, grantAccess } from "./objects/granted-access.js";
-export { isOnHdfs } from "./objects/hdfs-location.js";
 export { accessProblem, checkReadable } from "./objects/host-access.js";
 export {
   builtInSchemes,
@@ -97,6 +92,23 @@ export {
   storeVariables,
 } from "./objects/known-stores.js";
 export { removeObjects, whileTrue } from "./objects/leased-store.js";
+export { openFile, prefetch } from "./objects/open-file.js";
+export { inStoreRunAt, needsStoreRun } from "./objects/run-at.js";
+export { isSameFolder } from "./objects/same-folder.js";
+export {
+  isAccessDenied,
+  isRefusedByStore,
+  listedObjectError,
+  objectInputError,
+  objectOutputError,
+} from "./objects/store-errors.js";
+export { partitionEscapeAt, removeEmptyFolders } from "./objects/store-folders.js";
+export { urlLikeHint, urlLikeWarnings } from "./objects/url-like-paths.js";
+export { bytesOf, type FolderFiles, filesIn, visibleFilesBelow, wholeFile } from "./objects/whole-files.js";
+export { OpenCalls, openCalls } from "./open-calls.js";
+export { inputError, osCodeOf, outputError } from "./os-error.js";
+export { defineStore, type StoreDefinition } from "./places/define-store.js";
+export { isOnHdfs } from "./places/hdfs-location.js";
 export {
   isInStore,
   isRelativeLocation,
@@ -106,7 +118,7 @@ export {
   objectLocation,
   objectPlaceOf,
   resolveLocation,
-} from "./objects/object-place.js";
+} from "./places/object-place.js";
 export {
   bufferOf,
   chunksOf,
@@ -119,7 +131,7 @@ export {
   type StoredObject,
   type Upload,
   type UploadedPart,
-} from "./objects/object-store.js";
+} from "./places/object-store.js";
 export {
   type ObjectStart,
   obeysConditions,
@@ -128,29 +140,17 @@ export {
   partsAtATime,
   uploadParts,
   writeInParts,
-} from "./objects/object-writes.js";
-export { openFile, prefetch } from "./objects/open-file.js";
-export { inStoreRunAt, needsStoreRun } from "./objects/run-at.js";
-export { type S3Access, s3Access, useS3Access } from "./objects/s3-access.js";
-export { checkedEndpoint, proxiesOf } from "./objects/s3-settings.js";
-export { isSameFolder } from "./objects/same-folder.js";
-export { ServiceError } from "./objects/service-error.js";
-export { type Answer, send as sendRequest, withRetries } from "./objects/service-requests.js";
-export { acceptAccess, Renewed, useAccess } from "./objects/store-access.js";
-export {
-  isAccessDenied,
-  isRefusedByStore,
-  listedObjectError,
-  objectInputError,
-  objectOutputError,
-} from "./objects/store-errors.js";
-export { partitionEscapeAt, removeEmptyFolders } from "./objects/store-folders.js";
-export { listTree, started } from "./objects/tree-listing.js";
-export { urlLikeHint, urlLikeWarnings } from "./objects/url-like-paths.js";
-export type { WebFile } from "./objects/web-store.js";
-export { bytesOf, type FolderFiles, filesIn, visibleFilesBelow, wholeFile } from "./objects/whole-files.js";
-export { OpenCalls, openCalls } from "./open-calls.js";
-export { inputError, osCodeOf, outputError } from "./os-error.js";
+} from "./places/object-writes.js";
+export { acceptAccess, Renewed, useAccess } from "./places/store-access.js";
+export { checkedEndpoint, proxiesOf } from "./requests/s3-settings.js";
+export { ServiceError } from "./requests/service-error.js";
+export { type Answer, send as sendRequest, withRetries } from "./requests/service-requests.js";
+export { catalogVariables } from "./services/catalog-access.js";
+export { forgetDownloads } from "./services/downloads.js";
+export { type Grant, grantAccess } from "./services/granted-access.js";
+export { type S3Access, s3Access, useS3Access } from "./services/s3-access.js";
+export { listTree, started } from "./services/tree-listing.js";
+export type { WebFile } from "./services/web-store.js";
 export { shellWord } from "./shell-words.js";
 export { atOnce, atOnceIfFew, inTurns, paced, type Steps } from "./steps.js";
 export {

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { AccessSources } from "../src/objects/access-sources.js";
-import { Renewed } from "../src/objects/store-access.js";
+import { Renewed } from "../src/places/store-access.js";
+import { AccessSources } from "../src/services/access-sources.js";
 import { inStoreRun } from "../src/store-run.js";
 import { variableNames } from "../src/store-variables.js";
 

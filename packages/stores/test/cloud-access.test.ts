@@ -5,12 +5,12 @@ import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { fileOf, temporaryFolder } from "../../formats/test/files.js";
-import { findAzureAccess } from "../src/objects/azure-access.js";
-import { findGoogleAccess } from "../src/objects/google-access.js";
 import { lentAccess, outputStoreOf, storeOf, storeVariables } from "../src/objects/known-stores.js";
-import { resolveLocation } from "../src/objects/object-place.js";
-import { S3AccessSource, useS3Access } from "../src/objects/s3-access.js";
-import { Renewed, useAccess } from "../src/objects/store-access.js";
+import { resolveLocation } from "../src/places/object-place.js";
+import { Renewed, useAccess } from "../src/places/store-access.js";
+import { findAzureAccess } from "../src/services/azure-access.js";
+import { findGoogleAccess } from "../src/services/google-access.js";
+import { S3AccessSource, useS3Access } from "../src/services/s3-access.js";
 
 const folder = temporaryFolder();
 afterEach(() => {

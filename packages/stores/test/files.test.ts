@@ -8,7 +8,7 @@ import { afterAll, describe, expect, it, vi } from "vitest";
 import { type FileState, type Files, listAll } from "../src/files.js";
 import { filesAt, isGone } from "../src/objects/files-at.js";
 import { filesInStore } from "../src/objects/files-in-store.js";
-import { partBytesLeast } from "../src/objects/object-writes.js";
+import { partBytesLeast } from "../src/places/object-writes.js";
 import { ConditionalStore, MemoryStore } from "./memory-store.js";
 
 const scratch = mkdtempSync(join(tmpdir(), "fanfold-files-"));

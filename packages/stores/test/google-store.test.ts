@@ -4,7 +4,7 @@ import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, it, onTestFinished } from "vitest";
 import { useAccess } from "../src/index.js";
-import { GoogleStore } from "../src/objects/google-store.js";
+import { GoogleStore } from "../src/services/google-store.js";
 
 async function storeWith(answer: RequestListener): Promise<GoogleStore> {
   const server = createServer(answer).listen(0, "127.0.0.1");

@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { listInputFiles } from "../../tables/src/index.js";
-import { askHdfs } from "../src/objects/hdfs-requests.js";
-import { resolveLocation } from "../src/objects/object-place.js";
+import { resolveLocation } from "../src/places/object-place.js";
+import { askHdfs } from "../src/services/hdfs-requests.js";
 
 afterEach(() => vi.unstubAllEnvs());
 

@@ -2,6 +2,7 @@
 
 import { randomUUID } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
+import { actsAsBuiltIn } from "../src/objects/watched-store.js";
 import {
   ObjectMissing,
   ObjectReplaced,
@@ -9,8 +10,7 @@ import {
   type StoredObject,
   type Upload,
   type UploadedPart,
-} from "../src/objects/object-store.js";
-import { actsAsBuiltIn } from "../src/objects/watched-store.js";
+} from "../src/places/object-store.js";
 
 interface Content {
   readonly text: string;

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { bytesAt } from "../src/bytes/input-file.js";
 import { ObjectFile } from "../src/objects/object-file.js";
-import type { InputStore } from "../src/objects/object-store.js";
+import type { InputStore } from "../src/places/object-store.js";
 
 const mebibyte = 1024 * 1024;
 const object = Buffer.alloc(64 * mebibyte, "an object of some size ");

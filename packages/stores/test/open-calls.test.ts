@@ -2,11 +2,11 @@ import { on, once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, it, onTestFinished } from "vitest";
-import { openRequest } from "../src/objects/http-connections.js";
-import type { InputStore } from "../src/objects/object-store.js";
-import { retried, Transient } from "../src/objects/retries.js";
 import { watchedStore } from "../src/objects/watched-store.js";
 import { openCalls } from "../src/open-calls.js";
+import type { InputStore } from "../src/places/object-store.js";
+import { openRequest } from "../src/requests/http-connections.js";
+import { retried, Transient } from "../src/requests/retries.js";
 
 /** Makes more checks than a call may take, with a step before each. */
 async function hangAfter(step?: () => unknown): Promise<string | undefined> {

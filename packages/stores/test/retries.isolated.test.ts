@@ -2,9 +2,9 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { askHdfs } from "../src/objects/hdfs-requests.js";
-import { askS3 } from "../src/objects/s3-requests.js";
-import { get } from "../src/objects/web-requests.js";
+import { askHdfs } from "../src/services/hdfs-requests.js";
+import { askS3 } from "../src/services/s3-requests.js";
+import { get } from "../src/services/web-requests.js";
 
 test("S3, HDFS and web servers are not asked again before their Retry-After", async () => {
   const times = new Map<string, number[]>();

@@ -2,8 +2,8 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { temporaryFolder } from "../../formats/test/files.js";
-import { objectPlaceOf } from "../src/objects/object-place.js";
-import { S3AccessSource } from "../src/objects/s3-access.js";
+import { objectPlaceOf } from "../src/places/object-place.js";
+import { S3AccessSource } from "../src/services/s3-access.js";
 
 const home = temporaryFolder();
 mkdirSync(join(home, ".aws"));

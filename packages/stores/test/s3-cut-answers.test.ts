@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { S3Store } from "../src/objects/s3-store.js";
+import { S3Store } from "../src/services/s3-store.js";
 
 let answers: string[] = [];
 const server = createServer((request, response) =>

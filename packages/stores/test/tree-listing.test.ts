@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { afterEach, expect, test, vi } from "vitest";
-import type { StoredObject } from "../src/objects/object-store.js";
-import { type FolderPage, listTree } from "../src/objects/tree-listing.js";
+import type { StoredObject } from "../src/places/object-store.js";
+import { type FolderPage, listTree } from "../src/services/tree-listing.js";
 
 const pageKeys = 20;
 type Quirk =

@@ -9,11 +9,11 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { objectOutputError, useS3Access } from "@fanfold/stores";
 import { expect, onTestFinished, test } from "vitest";
-import { createCertificates } from "../../cli/src/commands/certs.js";
+import { createCertificates } from "../../cli/src/admin/certs.js";
 import { temporaryFolder } from "../../formats/test/files.js";
-import { proxyFor } from "../../stores/src/objects/http-connections.js";
-import { S3AccessSource } from "../../stores/src/objects/s3-access.js";
-import { S3Store } from "../../stores/src/objects/s3-store.js";
+import { proxyFor } from "../../stores/src/requests/http-connections.js";
+import { S3AccessSource } from "../../stores/src/services/s3-access.js";
+import { S3Store } from "../../stores/src/services/s3-store.js";
 import { writeConditionally } from "../src/output/objects/conditional-write.js";
 
 const folder = temporaryFolder();

@@ -2,7 +2,7 @@ import { mkdirSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { fileOf, temporaryFolder } from "../../formats/test/files.js";
-import { storesVariable } from "../../stores/src/objects/object-place.js";
+import { storesVariable } from "../../stores/src/places/object-place.js";
 import type { ListOptions } from "../src/input/file-finder.js";
 import { listInputFiles } from "../src/input/input-files.js";
 

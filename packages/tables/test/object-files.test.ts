@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pendingName } from "@fanfold/stores";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { storesVariable } from "../../stores/src/objects/object-place.js";
+import { storesVariable } from "../../stores/src/places/object-place.js";
 import { inputFilesMax } from "../src/input/file-finder.js";
 import { listInputFiles } from "../src/input/input-files.js";
 

@@ -2,7 +2,7 @@ import { textLines } from "@fanfold/job";
 import { type InputStore, ObjectMissing, type StoredObject } from "@fanfold/stores";
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { fileOf, recordsOf, temporaryFolder } from "../../formats/test/files.js";
-import { storesVariable } from "../../stores/src/objects/object-place.js";
+import { storesVariable } from "../../stores/src/places/object-place.js";
 import { listInputFiles } from "../src/input/input-files.js";
 import { planSplits } from "../src/input/plan-splits.js";
 

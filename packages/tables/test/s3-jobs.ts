@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { createSinkFactory } from "@fanfold/formats";
 import { parquet, type WriterSpec } from "@fanfold/job";
 import { temporaryFolder } from "../../formats/test/files.js";
-import { askS3 } from "../../stores/src/objects/s3-requests.js";
+import { askS3 } from "../../stores/src/services/s3-requests.js";
 import { type PublishRequest, uploadOutputs, type WinningFile, type WinningTask } from "../src/index.js";
 import { prepareDestination } from "../src/output/destination.js";
 import { fixtureDisk } from "./fast-disk.js";

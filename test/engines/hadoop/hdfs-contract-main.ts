@@ -1,9 +1,9 @@
 /** Runs the store contract on the HDFS at the given address. It is a program, since HDFS has a network of its own in the tests. */
 import { deepEqual, rejects } from "node:assert/strict";
 import { storeContract } from "../../../packages/fanfold/src/testing/store-contract.js";
-import { webhdfs } from "../../../packages/stores/src/objects/hdfs-store.js";
-import type { ObjectStore } from "../../../packages/stores/src/objects/object-store.js";
-import type { ProbedStore } from "../../../packages/stores/src/objects/object-writes.js";
+import type { ObjectStore } from "../../../packages/stores/src/places/object-store.js";
+import type { ProbedStore } from "../../../packages/stores/src/places/object-writes.js";
+import { webhdfs } from "../../../packages/stores/src/services/hdfs-store.js";
 
 const bucket = process.argv[2]!;
 const store = webhdfs.open(bucket) as ObjectStore;

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, type TestOptions } from "vitest";
-import { S3Store } from "../../../packages/stores/src/objects/s3-store.js";
+import { S3Store } from "../../../packages/stores/src/services/s3-store.js";
 import { keys, s3Problem, startProxy } from "../../../packages/stores/test/s3-server.js";
 import { GuideReader } from "../../docs/guide-reader.js";
 import { fanfold, tempFolder } from "../../harness/fanfold-process.js";

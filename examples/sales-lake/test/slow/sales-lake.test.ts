@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { submitJob } from "fanfold";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { askS3 } from "../../../../packages/stores/src/objects/s3-requests.js";
+import { askS3 } from "../../../../packages/stores/src/services/s3-requests.js";
 import { keys, type SharedS3, s3Problem, sharedS3 } from "../../../../packages/stores/test/s3-server.js";
 import {
   fanfold,

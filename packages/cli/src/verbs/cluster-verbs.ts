@@ -139,7 +139,7 @@ export const clusterVerbs: readonly Verb[] = [
     group,
     options: [...clusterOptions, json],
     examples: ["fanfold cluster --coordinators ws://127.0.0.1:7101,ws://127.0.0.1:7102"],
-    load: async () => (await import("../commands/cluster.js")).showCluster,
+    load: async () => (await import("../admin/cluster.js")).showCluster,
   },
   {
     name: "cluster up",
@@ -153,7 +153,7 @@ export const clusterVerbs: readonly Verb[] = [
       json,
     ],
     examples: ["fanfold cluster up --coordinators 3 --workers 4"],
-    load: async () => (await import("../commands/local-cluster.js")).clusterUp,
+    load: async () => (await import("../admin/local-cluster.js")).clusterUp,
   },
   {
     name: "cluster down",
@@ -161,7 +161,7 @@ export const clusterVerbs: readonly Verb[] = [
     group,
     options: [localDir, flag("--purge", "also delete its data, logs and job history"), json],
     examples: ["fanfold cluster down"],
-    load: async () => (await import("../commands/local-cluster.js")).clusterDown,
+    load: async () => (await import("../admin/local-cluster.js")).clusterDown,
   },
   {
     name: "cluster status",
@@ -169,7 +169,7 @@ export const clusterVerbs: readonly Verb[] = [
     group,
     options: [localDir, json],
     examples: ["fanfold cluster status"],
-    load: async () => (await import("../commands/local-cluster.js")).clusterStatus,
+    load: async () => (await import("../admin/local-cluster.js")).clusterStatus,
   },
   {
     name: "cluster check",
@@ -180,7 +180,7 @@ export const clusterVerbs: readonly Verb[] = [
     ],
     options: [...clusterOptions, json],
     examples: ["fanfold cluster check /data"],
-    load: async () => (await import("../commands/cluster-check.js")).checkCluster,
+    load: async () => (await import("../admin/cluster-check.js")).checkCluster,
   },
   {
     name: "cluster add",
@@ -189,7 +189,7 @@ export const clusterVerbs: readonly Verb[] = [
     args: [newMember],
     options: [...clusterOptions, json],
     examples: ["fanfold cluster add d=d.example:7101"],
-    load: async () => (await import("../commands/members.js")).addMember,
+    load: async () => (await import("../admin/members.js")).addMember,
   },
   {
     name: "cluster remove",
@@ -198,7 +198,7 @@ export const clusterVerbs: readonly Verb[] = [
     args: [["<id>", "the coordinator's id"]],
     options: [...clusterOptions, json],
     examples: ["fanfold cluster remove d"],
-    load: async () => (await import("../commands/members.js")).removeMember,
+    load: async () => (await import("../admin/members.js")).removeMember,
   },
   {
     name: "cluster replace",
@@ -210,7 +210,7 @@ export const clusterVerbs: readonly Verb[] = [
     ],
     options: [...clusterOptions, json],
     examples: ["fanfold cluster replace c d=d.example:7101", "fanfold cluster replace c c=new.example:7101"],
-    load: async () => (await import("../commands/members.js")).replaceMember,
+    load: async () => (await import("../admin/members.js")).replaceMember,
   },
   {
     name: "cluster backup",
@@ -218,7 +218,7 @@ export const clusterVerbs: readonly Verb[] = [
     group,
     options: [...clusterOptions, needed(option("--out <file>", "file to write")), json],
     examples: ["fanfold cluster backup --out cluster.backup"],
-    load: async () => (await import("../commands/backup.js")).backUp,
+    load: async () => (await import("../admin/backup.js")).backUp,
   },
   {
     name: "cluster restore",
@@ -235,7 +235,7 @@ export const clusterVerbs: readonly Verb[] = [
       json,
     ],
     examples: ["fanfold cluster restore cluster.backup --id a --data-dir /var/lib/fanfold"],
-    load: async () => (await import("../commands/disaster.js")).restore,
+    load: async () => (await import("../admin/disaster.js")).restore,
   },
   {
     name: "cluster recover",
@@ -243,7 +243,7 @@ export const clusterVerbs: readonly Verb[] = [
     group,
     options: [coordinatorDir, flag("--yes", "do not ask for confirmation"), ...clusterOptions, json],
     examples: ["fanfold cluster recover --data-dir /var/lib/fanfold"],
-    load: async () => (await import("../commands/disaster.js")).recover,
+    load: async () => (await import("../admin/disaster.js")).recover,
   },
   {
     name: "top",
@@ -273,7 +273,7 @@ export const clusterVerbs: readonly Verb[] = [
       json,
     ],
     examples: ["fanfold snapshot --out now.json"],
-    load: async () => (await import("../commands/snapshot.js")).takeSnapshot,
+    load: async () => (await import("../admin/snapshot.js")).takeSnapshot,
   },
   {
     name: "inspect",
@@ -285,7 +285,7 @@ export const clusterVerbs: readonly Verb[] = [
     ],
     options: [json],
     examples: ["fanfold inspect before.json after.json"],
-    load: async () => (await import("../commands/inspect.js")).inspectSnapshot,
+    load: async () => (await import("../admin/inspect.js")).inspectSnapshot,
   },
   {
     name: "health",
@@ -303,7 +303,7 @@ export const clusterVerbs: readonly Verb[] = [
       json,
     ],
     examples: ["fanfold health http://127.0.0.1:7101/readyz", "fanfold health --data-dir /var/lib/fanfold"],
-    load: async () => (await import("../commands/health.js")).health,
+    load: async () => (await import("../admin/health.js")).health,
   },
   {
     name: "coordinator",
@@ -361,7 +361,7 @@ export const clusterVerbs: readonly Verb[] = [
       "fanfold coordinator --listen 127.0.0.1:7101 --data-dir /var/lib/fanfold",
       "fanfold coordinator --id a --listen 127.0.0.1:7101 --peers a=127.0.0.1:7101,b=127.0.0.1:7102,c=127.0.0.1:7103",
     ],
-    load: async () => (await import("../commands/coordinator.js")).coordinator,
+    load: async () => (await import("../admin/coordinator.js")).coordinator,
   },
   {
     name: "worker",
@@ -390,6 +390,6 @@ export const clusterVerbs: readonly Verb[] = [
       flag("--json", "log as JSON even on a terminal"),
     ],
     examples: ["fanfold worker --name w1 --slots 2 --coordinators ws://127.0.0.1:7101"],
-    load: async () => (await import("../commands/worker.js")).worker,
+    load: async () => (await import("../admin/worker.js")).worker,
   },
 ];

@@ -45,7 +45,7 @@ export const joiningVerbs: readonly Verb[] = [
       new Option("--no-protect-jobs", "let clients cancel, pause and resume each other's jobs"),
     ],
     examples: ["fanfold cluster init --advertise a.example:7101"],
-    load: async () => (await import("../commands/join.js")).initCluster,
+    load: async () => (await import("../admin/join.js")).initCluster,
   },
   {
     name: "cluster invite",
@@ -68,7 +68,7 @@ export const joiningVerbs: readonly Verb[] = [
       "fanfold cluster invite --role client --name alice",
       "fanfold cluster invite --role coordinator --uses 2",
     ],
-    load: async () => (await import("../commands/invitations.js")).invite,
+    load: async () => (await import("../admin/invitations.js")).invite,
   },
   {
     name: "cluster invitations",
@@ -76,7 +76,7 @@ export const joiningVerbs: readonly Verb[] = [
     group,
     options: [...clusterOptions, json],
     examples: ["fanfold cluster invitations"],
-    load: async () => (await import("../commands/invitations.js")).listInvitations,
+    load: async () => (await import("../admin/invitations.js")).listInvitations,
   },
   {
     name: "cluster revoke",
@@ -89,7 +89,7 @@ export const joiningVerbs: readonly Verb[] = [
       json,
     ],
     examples: ["fanfold cluster revoke alice"],
-    load: async () => (await import("../commands/invitations.js")).revoke,
+    load: async () => (await import("../admin/invitations.js")).revoke,
   },
   {
     name: "join",
@@ -107,7 +107,7 @@ export const joiningVerbs: readonly Verb[] = [
       ...leaderOptions,
     ],
     examples: ["fanfold join a.example:7101 --token-file -", "fanfold join --data-dir /var/lib/fanfold"],
-    load: async () => (await import("../commands/join.js")).joinCluster,
+    load: async () => (await import("../admin/join.js")).joinCluster,
   },
   {
     name: "login",
@@ -120,7 +120,7 @@ export const joiningVerbs: readonly Verb[] = [
       json,
     ],
     examples: ["fanfold login a.example:7101 --token-file -"],
-    load: async () => (await import("../commands/join.js")).logIn,
+    load: async () => (await import("../admin/join.js")).logIn,
   },
   {
     name: "logout",
@@ -128,6 +128,6 @@ export const joiningVerbs: readonly Verb[] = [
     group,
     options: [json],
     examples: ["fanfold logout"],
-    load: async () => (await import("../commands/join.js")).logOut,
+    load: async () => (await import("../admin/join.js")).logOut,
   },
 ];

@@ -30,7 +30,7 @@ export const securityVerbs: readonly Verb[] = [
       json,
     ],
     examples: ["fanfold token create --role worker --ttl 24h --name w1 > w1.token"],
-    load: async () => (await import("../commands/token.js")).createSignedToken,
+    load: async () => (await import("../admin/token.js")).createSignedToken,
   },
   {
     name: "token inspect",
@@ -39,7 +39,7 @@ export const securityVerbs: readonly Verb[] = [
     args: [["[file]", "file with the token (default: standard input)"]],
     options: [tokenFile, json],
     examples: ["fanfold token inspect w1.token"],
-    load: async () => (await import("../commands/token.js")).inspectToken,
+    load: async () => (await import("../admin/token.js")).inspectToken,
   },
   {
     name: "certs create",
@@ -70,6 +70,6 @@ export const securityVerbs: readonly Verb[] = [
       "fanfold certs create a b c --host coordinators.example",
       "fanfold certs create w1 --role worker",
     ],
-    load: async () => (await import("../commands/certs.js")).createCertificates,
+    load: async () => (await import("../admin/certs.js")).createCertificates,
   },
 ];

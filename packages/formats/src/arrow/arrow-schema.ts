@@ -7,7 +7,7 @@
  */
 import type { DataType, Field, Schema } from "@uwdata/flechette";
 import type { ArrowLibrary } from "../columns/arrow-types.js";
-import { scaleMax } from "../columns/stored-values.js";
+import { scaleMax } from "../values/stored-values.js";
 import { FlatTable } from "./flat-table.js";
 import { messageOf, metadataOf } from "./ipc-messages.js";
 

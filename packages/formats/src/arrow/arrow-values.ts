@@ -6,8 +6,10 @@ import { exactTypeOf, isByteArray } from "@fanfold/job";
 import type { DataType, ExtractionOptions, Field } from "@uwdata/flechette";
 import type { ArrowLibrary } from "../columns/arrow-types.js";
 import { distinctNames } from "../columns/column-names.js";
-import { exactValue } from "../columns/json-values.js";
 import { listOf, type StoredPart, storedPart } from "../columns/stored-parts.js";
+import type { StoredColumn } from "../columns/table-rows.js";
+import { unsupported } from "../file-errors.js";
+import { exactValue } from "../values/json-values.js";
 import {
   type AsText,
   type Conversion,
@@ -22,9 +24,7 @@ import {
   ownBytes,
   timeText,
   uuidText,
-} from "../columns/stored-values.js";
-import type { StoredColumn } from "../columns/table-rows.js";
-import { unsupported } from "../file-errors.js";
+} from "../values/stored-values.js";
 
 /** Makes Flechette give numbers as they are stored. Otherwise it would round decimals and times. */
 export const rawValues: ExtractionOptions = {

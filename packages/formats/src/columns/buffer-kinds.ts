@@ -7,10 +7,10 @@ import {
   isDecimalType,
   isExactTime,
 } from "@fanfold/job";
+import { isWholeDay } from "../values/whole-days.js";
 import { BinaryBuffer } from "./binary-buffer.js";
 import { type ColumnBuffer, Int64Buffer, NumberBuffer, ValueBuffer } from "./column-buffers.js";
 import type { ColumnType } from "./column-types.js";
-import { isWholeDay } from "./whole-days.js";
 
 export type Test = (value: unknown) => boolean;
 

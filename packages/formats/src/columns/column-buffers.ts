@@ -1,7 +1,7 @@
 /** Collects the values of one column of a row group in typed arrays, from which Parquet and Arrow are encoded. */
 import { hasDecimal, isByteArray, isDateObject } from "@fanfold/job";
 import { type Column, decodeValue, encodeValue, storedAt } from "@fanfold/records";
-import { msPerDay } from "./whole-days.js";
+import { msPerDay } from "../values/whole-days.js";
 
 /** The initial capacity is small, because a partitioned table may have a million files of a few rows each. */
 const firstCapacity = 8;

@@ -21,10 +21,10 @@ import {
   type PartRules,
 } from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";
-import { decimalValue, writtenTime } from "./exact-values.js";
-import { isFields, jsonColumnText } from "./json-text.js";
-import { isWholeDay } from "./whole-days.js";
-import { isExactInteger } from "./whole-numbers.js";
+import { decimalValue, writtenTime } from "../values/exact-values.js";
+import { isFields, jsonColumnText } from "../values/json-text.js";
+import { isWholeDay } from "../values/whole-days.js";
+import { isExactInteger } from "../values/whole-numbers.js";
 
 /** The type of a column or of a nested part of it. `nothing` means that all values so far were missing. */
 export type ColumnType = Pick<ColumnSpec, "minimum"> &

@@ -13,10 +13,10 @@ import {
   viewOf,
 } from "@fanfold/records";
 import type { OutputFile } from "@fanfold/stores";
-import type { CellForm } from "./date-writer.js";
-import { isPlainJson, jsonPartText } from "./json-text.js";
-import { isPlainDate, putTime } from "./time-bytes.js";
-import { msPerDay } from "./whole-days.js";
+import type { CellForm } from "../values/date-writer.js";
+import { isPlainJson, jsonPartText } from "../values/json-text.js";
+import { isPlainDate, putTime } from "../values/time-bytes.js";
+import { msPerDay } from "../values/whole-days.js";
 
 export interface LineFormat {
   /** The fields of a row, in the order of its cells. */

@@ -9,6 +9,7 @@ import { deserialize, serialize } from "node:v8";
 import { type ColumnSpec, hasDecimal, isSwitchedOff, notePath, copyOf as plainCopy } from "@fanfold/job";
 import { type Column, storedAt, Utf8Texts } from "@fanfold/records";
 import type { SpilledPart, SpillFile } from "@fanfold/stores";
+import { msPerDay } from "../values/whole-days.js";
 import {
   objectBytes,
   scalarBytes,
@@ -31,7 +32,6 @@ import {
 } from "./column-types.js";
 import { bufferFor, NestedBuffer } from "./nested-buffers.js";
 import { borrowBytes, giveBack } from "./spare-bytes.js";
-import { msPerDay } from "./whole-days.js";
 import { OutgrownType, typeHolding } from "./wider-types.js";
 
 const inferredKinds = ["string", "number", "boolean", "timestamp", "bytes", "bigint"] as const;

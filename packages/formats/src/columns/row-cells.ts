@@ -1,6 +1,6 @@
 /** Spreads pairs and values over named columns, for the writers of tables. */
 import { FanfoldError } from "@fanfold/job";
-import { isFields } from "./json-text.js";
+import { isFields } from "../values/json-text.js";
 /** Returns the cells of a pair, one per column. */
 export function pairCells(columns: readonly string[], key: unknown, value: unknown): unknown[] {
   if (isFields(value)) {

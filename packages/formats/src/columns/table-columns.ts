@@ -3,8 +3,8 @@
 import type { ColumnSpec } from "@fanfold/job";
 import type { Column, ColumnBatch, RecordBatch } from "@fanfold/records";
 import { rowsOf, Utf8Texts } from "@fanfold/records";
-import { fieldValue } from "./declared-values.js";
-import { type Conversion, converted } from "./stored-values.js";
+import { fieldValue } from "../values/declared-values.js";
+import { type Conversion, converted } from "../values/stored-values.js";
 
 /** The stored values of some rows. */
 export interface StoredCells {

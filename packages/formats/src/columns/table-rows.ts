@@ -10,11 +10,11 @@ import {
 } from "@fanfold/job";
 import { type RecordBatch, rowsOf } from "@fanfold/records";
 import { inputName } from "@fanfold/stores";
+import type { AsText, Conversion } from "../values/stored-values.js";
 import { AbsentParts } from "./absent-parts.js";
 import { ColumnNames } from "./column-names.js";
 import { absentToWarnOf, seenColumns } from "./optional-columns.js";
 import type { StoredPart } from "./stored-parts.js";
-import type { AsText, Conversion } from "./stored-values.js";
 import { type BulkConversion, ColumnsBatch, type StoredCells, TableColumn } from "./table-columns.js";
 import type { TableSpec } from "./table-schema.js";
 

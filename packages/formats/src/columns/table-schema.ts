@@ -9,9 +9,9 @@ import { writeFileSync } from "node:fs";
 import { type ColumnSpec, isInferred, isMapObject, ownField } from "@fanfold/job";
 import { type ColumnBatch, rowReader, valueAt } from "@fanfold/records";
 import { outputError } from "@fanfold/stores";
+import { isExactInteger } from "../values/whole-numbers.js";
 import { testNameOf, tests } from "./buffer-kinds.js";
 import { type ColumnType, commonType, declaredType, typeOfAll } from "./column-types.js";
-import { isExactInteger } from "./whole-numbers.js";
 import { typeForParquet, typeHolding, widerType } from "./wider-types.js";
 
 /** The options that readers and writers of Parquet and Arrow share. */

@@ -1,7 +1,7 @@
 import { type ColumnSpec, reportColumns } from "@fanfold/job";
 import type { ColumnBatch } from "@fanfold/records";
 import { warnOnce } from "../reader-warning.js";
-import { isFields } from "./json-text.js";
+import { isFields } from "../values/json-text.js";
 
 interface Writer {
   readonly kind: string;

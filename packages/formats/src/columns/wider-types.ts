@@ -1,7 +1,7 @@
 /** Widens guessed column types. Any two have a common type, because `json` holds every value. */
 import { isDeepStrictEqual } from "node:util";
+import { isFields } from "../values/json-text.js";
 import { type ColumnType, isList, LateValue, storedValue, typeOfAll } from "./column-types.js";
-import { isFields } from "./json-text.js";
 
 /** The error for a value that its column holds only with a wider type. */
 export class OutgrownType extends LateValue {

@@ -4,8 +4,8 @@
  */
 
 import type { CsvReaderSpec, GuessedSpec, Warn } from "@fanfold/job";
-import type { CellOptions } from "../columns/cell-values.js";
-import { openNumber, openShape } from "../columns/open-numbers.js";
+import type { CellOptions } from "../values/cell-values.js";
+import { openNumber, openShape } from "../values/open-numbers.js";
 import type { DialectProblem } from "./csv-dialect.js";
 import type { CsvDialect } from "./csv-rows.js";
 import { type CsvSample, tryStyle } from "./csv-separator.js";

@@ -1,10 +1,10 @@
 /** Formats values as CSV cells that Fanfold and other programs read back as the same text. */
 
 import { type CsvWriterSpec, Decimal, FanfoldError, isSwitchedOff } from "@fanfold/job";
-import { DateWriter } from "../columns/date-writer.js";
-import { jsonTextOf, scalarText, simpleTextOf } from "../columns/json-text.js";
 import type { LineFormat } from "../columns/line-writer.js";
 import { quotedStart } from "../quoted-start.js";
+import { DateWriter } from "../values/date-writer.js";
+import { jsonTextOf, scalarText, simpleTextOf } from "../values/json-text.js";
 
 /** Matches a text that a spreadsheet would treat as a formula. */
 const formula = /^\s*[=+\-@]/;

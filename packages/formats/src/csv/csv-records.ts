@@ -13,8 +13,6 @@ import {
 } from "@fanfold/job";
 import type { FieldLayout, RecordBatch } from "@fanfold/records";
 import { type LineBlock, recordTooLarge } from "@fanfold/stores";
-import type { CellOptions } from "../columns/cell-values.js";
-import { declaredCellValue } from "../columns/cell-values.js";
 import { ColumnNames } from "../columns/column-names.js";
 import { absentToWarnOf, seenColumns } from "../columns/optional-columns.js";
 import type { RecordMaker } from "../columns/record-makers.js";
@@ -27,6 +25,8 @@ import { invalidText } from "../text/encoding-error.js";
 import { byteOrderMarkBytes, TextBlock } from "../text/text-block.js";
 import type { BlockContext } from "../text/text-lines.js";
 import { totalsRow } from "../text/totals-row.js";
+import type { CellOptions } from "../values/cell-values.js";
+import { declaredCellValue } from "../values/cell-values.js";
 import { cellOptionsOf, type TableReports } from "./cell-options.js";
 import { descriptionOf, dialectOf, oneColumn } from "./csv-dialect.js";
 import { type CsvDialect, CsvScanner, type CsvStyle } from "./csv-rows.js";

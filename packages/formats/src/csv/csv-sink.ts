@@ -19,12 +19,12 @@
 import { type CsvWriterSpec, warnJob } from "@fanfold/job";
 import type { ColumnBatch, RecordSink, SinkSummary } from "@fanfold/records";
 import { OutputFile } from "@fanfold/stores";
-import { isFields } from "../columns/json-text.js";
 import { LineWriter } from "../columns/line-writer.js";
 import { pairCells, valueCells } from "../columns/row-cells.js";
 import { noteHeader } from "../columns/table-schema.js";
 import { UnusedColumns } from "../columns/unused-columns.js";
 import { textOutput } from "../output-compression.js";
+import { isFields } from "../values/json-text.js";
 import { CellWriter } from "./cell-writer.js";
 
 /** `planned` lists the fields of all rows, if a pipeline's plan knows that some rows lack some of them. */

@@ -4,8 +4,8 @@
  */
 
 import { type FieldSpec, isDecimalType } from "@fanfold/job";
-import { isOpenNumber, isThousands, openShape } from "../columns/open-numbers.js";
 import { isBlank } from "../columns/table-header.js";
+import { isOpenNumber, isThousands, openShape } from "../values/open-numbers.js";
 import type { CsvStyle } from "./csv-rows.js";
 import { type CsvSample, sampleChars, tryStyle } from "./csv-separator.js";
 

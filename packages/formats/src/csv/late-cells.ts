@@ -17,6 +17,9 @@ import {
   type WarningCode,
 } from "@fanfold/job";
 import type { CellWatch } from "@fanfold/records";
+import { ColumnNames } from "../columns/column-names.js";
+import { quotedStart } from "../quoted-start.js";
+import type { ReadSession } from "../text/block-batch.js";
 import {
   type CellOptions,
   type CellProblem,
@@ -25,13 +28,10 @@ import {
   declaredCellValue,
   nullText,
   numberTextOf,
-} from "../columns/cell-values.js";
-import { ColumnNames } from "../columns/column-names.js";
-import { readIso } from "../columns/date-pattern.js";
-import { patternsFitting } from "../columns/date-values.js";
-import { isOpenNumber } from "../columns/open-numbers.js";
-import { quotedStart } from "../quoted-start.js";
-import type { ReadSession } from "../text/block-batch.js";
+} from "../values/cell-values.js";
+import { readIso } from "../values/date-pattern.js";
+import { patternsFitting } from "../values/date-values.js";
+import { isOpenNumber } from "../values/open-numbers.js";
 import type { CsvDialect } from "./csv-rows.js";
 
 const usualInteger = /^-?(?:0|[1-9]\d{0,8})$/;

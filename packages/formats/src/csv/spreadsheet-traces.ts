@@ -5,7 +5,7 @@
 import type { FieldSpec } from "@fanfold/job";
 import type { LineBlock } from "@fanfold/stores";
 import { isBlank, isNumeric } from "../columns/table-header.js";
-import { isShortenedId, shortenedIdAdvice } from "../columns/whole-numbers.js";
+import { isShortenedId, shortenedIdAdvice } from "../values/whole-numbers.js";
 import type { CsvDialect } from "./csv-rows.js";
 import { type CsvSample, sampleChars, tryStyle } from "./csv-separator.js";
 

@@ -13,12 +13,12 @@ import {
 } from "@fanfold/job";
 import type { Column as BatchColumn, RecordBatch } from "@fanfold/records";
 import { inputName } from "@fanfold/stores";
-import { cellValue, declaredCellValue } from "../columns/cell-values.js";
-import { cutTimesMessage } from "../columns/cut-times.js";
 import { ColumnsBatch } from "../columns/table-columns.js";
 import { boundsOfValue, type FieldBounds, mayMatch } from "../columns/value-bounds.js";
-import { isWholeDay } from "../columns/whole-days.js";
 import { warnOnce } from "../reader-warning.js";
+import { cellValue, declaredCellValue } from "../values/cell-values.js";
+import { cutTimesMessage } from "../values/cut-times.js";
+import { isWholeDay } from "../values/whole-days.js";
 import { folderDate, folderValues } from "./folder-names.js";
 
 type Column = FieldSpec | ColumnSpec;

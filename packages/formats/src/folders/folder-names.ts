@@ -10,7 +10,7 @@ import {
   parseIso,
   timeOf,
 } from "@fanfold/job";
-import { msPerDay } from "../columns/whole-days.js";
+import { msPerDay } from "../values/whole-days.js";
 
 /** Hive's folder name for a null value. */
 export const nullName = "__HIVE_DEFAULT_PARTITION__";

@@ -22,7 +22,6 @@ import {
 } from "@fanfold/records";
 import { atOnce, DiskSort, ExactFolders, osCodeOf, outputError, valueFolderRemoval } from "@fanfold/stores";
 import { checkDeclared, formatNameOf } from "../columns/column-types.js";
-import { isFields } from "../columns/json-text.js";
 import { checkStoredRange, storedFormsOf } from "../columns/stored-forms.js";
 import {
   declaringOption,
@@ -35,6 +34,7 @@ import {
   type TableSpec,
 } from "../columns/table-schema.js";
 import { warnOnce } from "../reader-warning.js";
+import { isFields } from "../values/json-text.js";
 import { WriterMemory } from "../writer-memory.js";
 import { BatchedRows } from "./batched-rows.js";
 import { FileList } from "./file-list.js";

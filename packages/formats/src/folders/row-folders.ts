@@ -7,10 +7,10 @@ import {
   setField,
   type WriterSpec,
 } from "@fanfold/job";
-import { decimalValue, exactTimeText } from "../columns/exact-values.js";
-import { isFields } from "../columns/json-text.js";
 import type { TableSpec } from "../columns/table-schema.js";
 import { declaredPairCells, endsInList } from "../columns/table-sink.js";
+import { decimalValue, exactTimeText } from "../values/exact-values.js";
+import { isFields } from "../values/json-text.js";
 import { folderName } from "./folder-names.js";
 
 type Row = Readonly<Record<string, unknown>>;

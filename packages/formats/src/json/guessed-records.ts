@@ -1,10 +1,10 @@
 /** Reads JSON objects whose fields were guessed. Whole rows also get the fields that the sample did not have. */
 import { type FieldSpec, type GuessedSpec, ownField } from "@fanfold/job";
-import { isFields, jsonTextOf } from "../columns/json-text.js";
 import { objectMaker } from "../columns/record-makers.js";
 import { quotedStart } from "../quoted-start.js";
 import type { ReadSession } from "../text/block-batch.js";
 import type { BatchParser } from "../text/text-batches.js";
+import { isFields, jsonTextOf } from "../values/json-text.js";
 import { GuessedValues } from "./guessed-values.js";
 import {
   bigintsFor,

@@ -16,12 +16,12 @@ import {
   warnJob,
   withGuessCalls,
 } from "@fanfold/job";
-import { readIso } from "../columns/date-pattern.js";
-import { dateValue, patternsFitting } from "../columns/date-values.js";
-import { isFields, jsonTextOf } from "../columns/json-text.js";
-import { isWrittenAsDouble } from "../columns/whole-numbers.js";
 import { quotedStart } from "../quoted-start.js";
 import { isFirstWarning } from "../reader-warning.js";
+import { readIso } from "../values/date-pattern.js";
+import { dateValue, patternsFitting } from "../values/date-values.js";
+import { isFields, jsonTextOf } from "../values/json-text.js";
+import { isWrittenAsDouble } from "../values/whole-numbers.js";
 import { jsonField, nonFinite, wholeNumberOf } from "./json-field.js";
 
 type Problem = (reason: string) => FanfoldError;

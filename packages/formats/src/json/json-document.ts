@@ -9,8 +9,8 @@
 
 import { FanfoldError, type InputRange } from "@fanfold/job";
 import type { Rewrite, TextEncoding, Units } from "@fanfold/stores";
-import { endOfString } from "../columns/json-values.js";
 import { firstBytesOf, type TextInput } from "../text/text-input.js";
+import { endOfString } from "../values/json-values.js";
 
 /** How many leading bytes usually suffice to recognize a document. */
 const firstBytes = 4096;

@@ -10,11 +10,11 @@ import {
   nestedValue,
   partAt,
 } from "@fanfold/job";
-import { typeNamed } from "../columns/cell-values.js";
-import { dateAdvice, dateValue } from "../columns/date-values.js";
-import { decimalValue, exactTime } from "../columns/exact-values.js";
-import { isWrittenAsDouble, warnIfRounded } from "../columns/whole-numbers.js";
 import { quotedStart } from "../quoted-start.js";
+import { typeNamed } from "../values/cell-values.js";
+import { dateAdvice, dateValue } from "../values/date-values.js";
+import { decimalValue, exactTime } from "../values/exact-values.js";
+import { isWrittenAsDouble, warnIfRounded } from "../values/whole-numbers.js";
 
 /** The strings that `jsonLines()` writes for non-finite numbers, which JSON cannot represent. */
 export const nonFinite: ReadonlySet<unknown> = new Set(["NaN", "Infinity", "-Infinity"]);

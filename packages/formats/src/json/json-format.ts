@@ -1,8 +1,6 @@
 /** The reader and writer of `jsonLines()`. */
 
 import { RewrittenBytes } from "@fanfold/stores";
-import { hasPlainNumbers, valueOfPart } from "../columns/json-values.js";
-import { isWrittenAsDouble } from "../columns/whole-numbers.js";
 import type { FormatReader, FormatWriter, ReaderOf, WriterOf } from "../format.js";
 import type { OpenInput } from "../open-input.js";
 import { openRange } from "../open-input.js";
@@ -12,6 +10,8 @@ import type { BatchParser, BlockRecords } from "../text/text-batches.js";
 import { lineRecords, textReader } from "../text/text-batches.js";
 import type { TextInput } from "../text/text-input.js";
 import { plainInputOf, unitsOf } from "../text/text-input.js";
+import { hasPlainNumbers, valueOfPart } from "../values/json-values.js";
+import { isWrittenAsDouble } from "../values/whole-numbers.js";
 import { arrayToLines } from "./array-at.js";
 import { guessedParser } from "./guessed-records.js";
 import { checkDocumentEncoding, documentToLines, isDocument } from "./json-document.js";

@@ -11,6 +11,12 @@ import {
 } from "@fanfold/job";
 import { fitsScanner, type RecordBatch } from "@fanfold/records";
 import type { LineBlock } from "@fanfold/stores";
+import { objectMaker } from "../columns/record-makers.js";
+import { type BlockFormat, blockBatch, type ReadSession } from "../text/block-batch.js";
+import { ColumnRecords } from "../text/column-records.js";
+import { skippingMalformed } from "../text/malformed.js";
+import type { BatchParser } from "../text/text-batches.js";
+import { type BlockContext, linesOf } from "../text/text-lines.js";
 import {
   type Bigints,
   exactValue,
@@ -18,13 +24,7 @@ import {
   isPlainLine,
   severalValues,
   valueOfPart,
-} from "../columns/json-values.js";
-import { objectMaker } from "../columns/record-makers.js";
-import { type BlockFormat, blockBatch, type ReadSession } from "../text/block-batch.js";
-import { ColumnRecords } from "../text/column-records.js";
-import { skippingMalformed } from "../text/malformed.js";
-import type { BatchParser } from "../text/text-batches.js";
-import { type BlockContext, linesOf } from "../text/text-lines.js";
+} from "../values/json-values.js";
 import { absentJsonFields } from "./absent-fields.js";
 import { jsonField, nestedJsonField, valueAt } from "./json-field.js";
 import { type Picking, pickingParser } from "./picked-values.js";

@@ -3,9 +3,9 @@ import { isDeepStrictEqual } from "node:util";
 import { type DateColumns, isByteArray, isDateObject, isSwitchedOff } from "@fanfold/job";
 import type { ColumnBatch, RecordSink, SinkSummary } from "@fanfold/records";
 import { type Compress, type Outlet, OutputFile } from "@fanfold/stores";
-import { DateWriter } from "../columns/date-writer.js";
-import { isFields, isPlainJson, jsonColumnText, jsonFieldText, jsonTextOf } from "../columns/json-text.js";
 import { type LineFormat, LineWriter } from "../columns/line-writer.js";
+import { DateWriter } from "../values/date-writer.js";
+import { isFields, isPlainJson, jsonColumnText, jsonFieldText, jsonTextOf } from "../values/json-text.js";
 
 /** Once per this many rows on the slow path, the current row's shape is used to set up the fast path. */
 const slowRowsPerShape = 64;

@@ -4,9 +4,9 @@
  */
 import { type FieldPath, unparsedField } from "@fanfold/job";
 import { type RecordBatch, utf8Slice } from "@fanfold/records";
-import { hasPlainNumbers, isPlainLine } from "../columns/json-values.js";
 import type { ReadSession } from "../text/block-batch.js";
 import type { BatchParser } from "../text/text-batches.js";
+import { hasPlainNumbers, isPlainLine } from "../values/json-values.js";
 import { type Picking, pickingParser } from "./picked-values.js";
 
 const lineBytesMin = 256;

@@ -12,13 +12,13 @@ import {
   warnJob,
 } from "@fanfold/job";
 import { decodeValue, type RecordBatch, type RecordSource } from "@fanfold/records";
-import { exactValue, hasPlainNumbers, isPlainLine } from "../columns/json-values.js";
 import { columnJudge } from "../columns/optional-columns.js";
 import { objectMaker } from "../columns/record-makers.js";
 import { quotedStart } from "../quoted-start.js";
 import type { RecordSourceLimits } from "../record-source.js";
 import { sourceFailed } from "../source-errors.js";
 import { isMalformed } from "../text/malformed.js";
+import { exactValue, hasPlainNumbers, isPlainLine } from "../values/json-values.js";
 import { absentJsonFields } from "./absent-fields.js";
 import { bigintsFor, declaredValues, rounded } from "./json-lines.js";
 

@@ -3,9 +3,9 @@
 import { FanfoldError } from "@fanfold/job";
 import type { GatheredLayout, RawPair, RecordSink, SinkSummary } from "@fanfold/records";
 import { type Compress, type Outlet, OutputFile } from "@fanfold/stores";
-import { jsonTextOf, scalarText, simpleTextOf } from "../columns/json-text.js";
 import { type LineFormat, LineWriter } from "../columns/line-writer.js";
 import { quotedStart } from "../quoted-start.js";
+import { jsonTextOf, scalarText, simpleTextOf } from "../values/json-text.js";
 
 /**
  * Writes the key, a tab and the value on each line, in the text format of PostgreSQL and MySQL.

@@ -4,9 +4,9 @@
  */
 import type { SchemaElement, SchemaTree } from "hyparquet";
 import type { ColumnType } from "../columns/column-types.js";
-import { converted } from "../columns/stored-values.js";
 import type { StoredCells } from "../columns/table-columns.js";
 import type { StoredColumn, StoredType } from "../columns/table-rows.js";
+import { converted } from "../values/stored-values.js";
 import { schemaOf } from "./parquet-schema.js";
 
 export interface FileView {

@@ -6,7 +6,7 @@ import type { ColumnSpec } from "@fanfold/job";
 import { isByteArray, isDateObject } from "@fanfold/job";
 import type { ColumnMetaData, SchemaElement } from "hyparquet";
 import type { BulkConversion } from "../columns/table-columns.js";
-import { msPerDay } from "../columns/whole-days.js";
+import { msPerDay } from "../values/whole-days.js";
 import { meaningOf, scaleOf, unitOf } from "./parquet-values.js";
 
 type Declared = ColumnSpec["type"] | undefined;

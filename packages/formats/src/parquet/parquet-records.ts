@@ -17,7 +17,6 @@ import { MemoryBudget, type RecordBatch, type Reservation } from "@fanfold/recor
 import type { ByteSpan, InputFile } from "@fanfold/stores";
 import { inputName } from "@fanfold/stores";
 import type { SchemaTree } from "hyparquet";
-import { cutTimesWarning } from "../columns/cut-times.js";
 import { pandasIndexOf, rowNumbers } from "../columns/pandas-index.js";
 import type { StoredCells } from "../columns/table-columns.js";
 import type { StoredColumn } from "../columns/table-rows.js";
@@ -26,6 +25,7 @@ import type { TableSpec } from "../columns/table-schema.js";
 import { corrupt } from "../file-errors.js";
 import type { FileLook } from "../format.js";
 import { openRange } from "../open-input.js";
+import { cutTimesWarning } from "../values/cut-times.js";
 import { chosenLeaves, declaredPaths, leafKey, leavesIn, pathsBelow, withPartsAt } from "./chosen-leaves.js";
 import { cellsOfRows, type FileView, keptRows, type SourcedColumn, viewedColumns } from "./file-view.js";
 import { groupChoice } from "./group-choice.js";

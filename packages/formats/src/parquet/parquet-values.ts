@@ -15,8 +15,8 @@
 
 import { isByteArray } from "@fanfold/job";
 import type { ParquetParsers, SchemaElement, SchemaTree } from "hyparquet";
-import { exactValue } from "../columns/json-values.js";
-import type { AsText, Conversion } from "../columns/stored-values.js";
+import { exactValue } from "../values/json-values.js";
+import type { AsText, Conversion } from "../values/stored-values.js";
 import {
   converted,
   dateAt,
@@ -32,8 +32,8 @@ import {
   scaleMax,
   timeText,
   uuidText,
-} from "../columns/stored-values.js";
-import { msPerDay } from "../columns/whole-days.js";
+} from "../values/stored-values.js";
+import { msPerDay } from "../values/whole-days.js";
 import { type Calendar, gregorianDay } from "./parquet-footer.js";
 
 /** The logical type of a column's numbers or bytes. */

@@ -15,10 +15,10 @@ import {
   rowsOf,
   type TextNumberer,
 } from "@fanfold/records";
-import { dateValue } from "../columns/date-values.js";
-import { exactTime } from "../columns/exact-values.js";
 import { ColumnsBatch } from "../columns/table-columns.js";
-import { isoTimeAt } from "../columns/time-bytes.js";
+import { dateValue } from "../values/date-values.js";
+import { exactTime } from "../values/exact-values.js";
+import { isoTimeAt } from "../values/time-bytes.js";
 import type { MadeRecords } from "./block-batch.js";
 
 const lineFeed = 10;

@@ -1,5 +1,5 @@
 /** A workbook stores a date as a number of days. Only the cell's number format says that it is one (ECMA-376, 18.8.30). */
-import { msPerDay } from "../columns/whole-days.js";
+import { msPerDay } from "../values/whole-days.js";
 import type { NumberKind } from "./number-kinds.js";
 
 const epochs = { 1900: Date.UTC(1899, 11, 30), 1904: Date.UTC(1904, 0, 1) } as const;

@@ -1,9 +1,9 @@
 /** Converts the rows of a sheet to records. */
 import { FanfoldError, type FieldSpec, isDateObject, type Warn } from "@fanfold/job";
-import { declaredCellValue, nullText, typeNamed } from "../columns/cell-values.js";
 import { absentToWarnOf, seenColumns } from "../columns/optional-columns.js";
 import type { ReaderOf } from "../format.js";
 import { quotedStart } from "../quoted-start.js";
+import { declaredCellValue, nullText, typeNamed } from "../values/cell-values.js";
 import { type SheetHeader, unnamedColumn } from "./sheet-header.js";
 import { type Cell, cellName, isFilled, type SheetRow, textOfCell } from "./sheet-rows.js";
 

@@ -1,7 +1,7 @@
 /** Streams the cells of a sheet, each with the type that it is stored with. */
 
 import { isDateObject } from "@fanfold/job";
-import { readIso } from "../columns/date-pattern.js";
+import { readIso } from "../values/date-pattern.js";
 import { serialValue } from "./serial-dates.js";
 import { checkSize, type Sheet, type Workbook } from "./workbook.js";
 import { type Attributes, CellText, parsePart, type XmlListener } from "./xml-part.js";

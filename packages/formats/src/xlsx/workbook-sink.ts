@@ -10,11 +10,11 @@ import { deserialize, serialize } from "node:v8";
 import { FanfoldError, type XlsxWriterSpec } from "@fanfold/job";
 import type { RecordSink, SinkSummary } from "@fanfold/records";
 import { OutputFile, type SpilledPart, SpillFile } from "@fanfold/stores";
-import { isFields } from "../columns/json-text.js";
 import { pairCells, valueCells } from "../columns/row-cells.js";
 import { UnusedColumns } from "../columns/unused-columns.js";
 import { quotedStart } from "../quoted-start.js";
 import { warnOnce } from "../reader-warning.js";
+import { isFields } from "../values/json-text.js";
 import { cellText, type WrittenCell, WrittenColumn } from "./written-cells.js";
 
 /** The limits of a sheet in Excel. One row is the header. */

@@ -7,10 +7,10 @@ import {
   isDecimalType,
   isExactTime,
 } from "@fanfold/job";
-import { decimalValue, exactTimeText } from "../columns/exact-values.js";
-import { jsonTextOf, scalarText, simpleTextOf } from "../columns/json-text.js";
-import { msPerDay } from "../columns/whole-days.js";
 import { quotedStart } from "../quoted-start.js";
+import { decimalValue, exactTimeText } from "../values/exact-values.js";
+import { jsonTextOf, scalarText, simpleTextOf } from "../values/json-text.js";
+import { msPerDay } from "../values/whole-days.js";
 
 export type WrittenCell = string | number | boolean | Date | null;
 

@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import type { InputRange, SourceSpec, Split } from "@fanfold/job";
 import { decodeValue, encodeValue } from "@fanfold/records";
 import { inputError } from "../os-error.js";
-import { type InputStore, ObjectMissing } from "./object-store.js";
+import { type InputStore, ObjectMissing } from "../places/object-store.js";
 
 /**
  * The reader that the log stores for an input with attached files, so that no worker tries to list those

@@ -2,8 +2,8 @@
 import { filesOnDisk } from "../disk/files-on-disk.js";
 import type { Files, InputFiles } from "../files.js";
 import { osCodeOf } from "../os-error.js";
-import { isInStore } from "./object-place.js";
-import { isMissing } from "./object-store.js";
+import { isInStore } from "../places/object-place.js";
+import { isMissing } from "../places/object-store.js";
 
 /** @throws `USAGE` for an unknown store, and for a read-only one unless the files are an input */
 export function filesAt(location: string): Promise<Files>;

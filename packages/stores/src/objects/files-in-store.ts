@@ -12,15 +12,15 @@ import {
   ObjectMissing,
   type ObjectStore,
   type Upload,
-} from "./object-store.js";
+} from "../places/object-store.js";
 import {
   type ObjectStart,
   obeysConditions,
   type ProbedStore,
   partBytesLeast,
   writeInParts,
-} from "./object-writes.js";
-import { ServiceError } from "./service-error.js";
+} from "../places/object-writes.js";
+import { ServiceError } from "../requests/service-error.js";
 
 /** The maximum number of parts of an upload, safely below the 10,000 that S3 allows. */
 const partsMax = 9_000;

@@ -1,8 +1,8 @@
 /** Tests whether this host can reach a job's input and output, without reading any data. */
 import { access, constants } from "node:fs/promises";
 import { hostname } from "node:os";
+import { isInStore } from "../places/object-place.js";
 import { storeOf } from "./known-stores.js";
-import { isInStore } from "./object-place.js";
 
 /** @throws the error of the file system or the store */
 export async function checkReadable(path: string): Promise<void> {

@@ -4,8 +4,7 @@ import { resolve } from "node:path";
 import { env } from "node:process";
 import { pathToFileURL } from "node:url";
 import { FanfoldError } from "@fanfold/job";
-import { catalogAccess, catalogVariables } from "./catalog-access.js";
-import { defineStore, type StoreDefinition } from "./define-store.js";
+import { defineStore, type StoreDefinition } from "../places/define-store.js";
 import {
   adviceOn,
   type BuiltInScheme,
@@ -14,20 +13,21 @@ import {
   isWebScheme,
   objectPlaceOf,
   storesVariable,
-} from "./object-place.js";
-import type { InputStore, ObjectStore } from "./object-store.js";
-import { accessText, type BuiltInStore } from "./store-access.js";
+} from "../places/object-place.js";
+import type { InputStore, ObjectStore } from "../places/object-store.js";
+import { accessText, type BuiltInStore } from "../places/store-access.js";
+import { catalogAccess, catalogVariables } from "../services/catalog-access.js";
 import { watchedStore } from "./watched-store.js";
 
-const loadS3 = async (): Promise<BuiltInStore> => (await import("./s3-store.js")).s3;
-const loadAzure = async (): Promise<BuiltInStore> => (await import("./azure-store.js")).azure;
+const loadS3 = async (): Promise<BuiltInStore> => (await import("../services/s3-store.js")).s3;
+const loadAzure = async (): Promise<BuiltInStore> => (await import("../services/azure-store.js")).azure;
 const builtIn: Readonly<Record<BuiltInScheme, () => Promise<BuiltInStore>>> = {
   s3: loadS3,
   s3a: loadS3,
-  webhdfs: async () => (await import("./hdfs-store.js")).webhdfs,
+  webhdfs: async () => (await import("../services/hdfs-store.js")).webhdfs,
   az: loadAzure,
   abfss: loadAzure,
-  gs: async () => (await import("./google-store.js")).google,
+  gs: async () => (await import("../services/google-store.js")).google,
 };
 
 /** A user's own store for any other scheme may predate the built-in one, and takes precedence. */
@@ -79,7 +79,7 @@ export async function storeOf(
   // Use the built-in web store only as a last resort. A user's own store for http or https may predate it,
   // and takes precedence.
   if (isWebScheme(scheme))
-    return { store: new (await import("./web-store.js")).WebStore(`${scheme}://${bucket}`), key };
+    return { store: new (await import("../services/web-store.js")).WebStore(`${scheme}://${bucket}`), key };
   const message = `No store is registered for ${scheme}:// paths: set ${storesVariable} to its module on every machine that reads or writes the data.${adviceOn(scheme)}`;
   throw new FanfoldError("USAGE", message);
 }

@@ -7,8 +7,8 @@
  */
 import { changesAtATime } from "../files.js";
 import { inParallel } from "../in-parallel.js";
-import type { ObjectStore } from "./object-store.js";
-import type { ProbedStore } from "./object-writes.js";
+import type { ObjectStore } from "../places/object-store.js";
+import type { ProbedStore } from "../places/object-writes.js";
 
 /**
  * How long a confirmed condition is trusted. This is shorter than the time in which another worker could

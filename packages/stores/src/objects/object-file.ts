@@ -8,9 +8,9 @@
 import type { InputRange } from "@fanfold/job";
 import { copyBuffer } from "@fanfold/records";
 import type { ByteSpan, InputFile } from "../bytes/input-file.js";
+import type { InputStore } from "../places/object-store.js";
 import { joinedSpans, overreadBytes, smallObjectBytes } from "./fetched-spans.js";
 import { ObjectPieces, type Piece, pieceBytes } from "./object-pieces.js";
-import type { InputStore } from "./object-store.js";
 
 /** The prefetched bytes, in flight or unread. One connection is slower than a reader, but these bytes are outside the memory budget. */
 const aheadBytesMax = 6 * pieceBytes;

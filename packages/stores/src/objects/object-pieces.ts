@@ -4,8 +4,8 @@
  */
 import { type InputRange, isSwitchedOff, notePath } from "@fanfold/job";
 import type { ByteSpan } from "../bytes/input-file.js";
+import { bufferOf, type InputStore } from "../places/object-store.js";
 import { currentStoreRun } from "../store-run.js";
-import { bufferOf, type InputStore } from "./object-store.js";
 import { listedObjectError } from "./store-errors.js";
 
 /** The largest prefetch. Its transfer takes about twice the latency of a request. */

@@ -2,8 +2,8 @@
 import type { InputRange } from "@fanfold/job";
 import type { ByteSpan, InputFile } from "../bytes/input-file.js";
 import { LocalFile } from "../bytes/local-file.js";
+import { isInStore } from "../places/object-place.js";
 import { attachedStore, isAttached } from "./attached-files.js";
-import { isInStore } from "./object-place.js";
 
 /**
  * @throws `INPUT_NOT_FOUND`, `INPUT_UNREADABLE`, `INPUT_UNSUPPORTED`, `INPUT_CHANGED`; later reads throw

@@ -1,5 +1,5 @@
+import { isInStore } from "../places/object-place.js";
 import { inStoreRun, type StoreRunOptions } from "../store-run.js";
-import { isInStore } from "./object-place.js";
 
 /** Work on disks gets no run, and so does not pay for it. */
 export function needsStoreRun(locations: readonly (string | null | undefined)[]): boolean {

@@ -1,5 +1,5 @@
 import { stat } from "node:fs/promises";
-import { isInStore } from "./object-place.js";
+import { isInStore } from "../places/object-place.js";
 
 /** Whether two locations lead to one existing folder. Returns undefined if only the content can tell, as in a store or on two mounts. */
 export async function isSameFolder(first: string, second: string): Promise<boolean | undefined> {

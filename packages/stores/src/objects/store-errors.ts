@@ -3,9 +3,9 @@
  */
 import { type ErrorCode, FanfoldError } from "@fanfold/job";
 import { inputChanged } from "../bytes/input-change.js";
-import { isInStore } from "./object-place.js";
-import { isMissing, isReplaced } from "./object-store.js";
-import { ServiceError } from "./service-error.js";
+import { isInStore } from "../places/object-place.js";
+import { isMissing, isReplaced } from "../places/object-store.js";
+import { ServiceError } from "../requests/service-error.js";
 
 export function objectInputError(location: string, error: unknown): FanfoldError {
   if (error instanceof FanfoldError) return error;

@@ -1,9 +1,9 @@
 /** The rules for folders that only some built-in stores have. They are no part of the interface of custom stores. */
 
+import { isInStore } from "../places/object-place.js";
+import type { InputStore } from "../places/object-store.js";
+import type { StoreFolders } from "../places/store-access.js";
 import { storeOf } from "./known-stores.js";
-import { isInStore } from "./object-place.js";
-import type { InputStore } from "./object-store.js";
-import type { StoreFolders } from "./store-access.js";
 
 /** Returns a function that escapes the partition folders of a file's name so that the place of `out` keeps their values. */
 export async function partitionEscapeAt(out: string): Promise<(name: string) => string> {

@@ -1,7 +1,7 @@
 /** Advises on paths such as `s3:/bucket/key` and `dbfs:/table`, which name a local folder although they were meant as URLs. */
 import { relative, sep } from "node:path";
 import { type FanfoldError, type Warning, withCode } from "@fanfold/job";
-import { adviceOn, isBuiltIn, isInStore, isWebScheme } from "./object-place.js";
+import { adviceOn, isBuiltIn, isInStore, isWebScheme } from "../places/object-place.js";
 
 /** Returns one warning per scheme. The locations may be resolved already. */
 export function urlLikeWarnings(locations: readonly (string | null | undefined)[]): readonly Warning[] {

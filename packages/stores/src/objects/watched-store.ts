@@ -1,9 +1,9 @@
 /** Limits and counts the calls of a user's store, and adds them to `openCalls`, because it may have no timeouts. */
 import { openCalls } from "../open-calls.js";
+import type { InputStore, ObjectStore } from "../places/object-store.js";
+import type { RequestClass, RequestLimit } from "../requests/request-limit.js";
+import { RequestTurn } from "../requests/request-turn.js";
 import { currentStoreRun } from "../store-run.js";
-import type { InputStore, ObjectStore } from "./object-store.js";
-import type { RequestClass, RequestLimit } from "./request-limit.js";
-import { RequestTurn } from "./request-turn.js";
 
 /** Only these methods are passed on. Others are the store's own, even if a built-in store has one of the same name. */
 const classes: Readonly<Record<string | symbol, RequestClass>> = {

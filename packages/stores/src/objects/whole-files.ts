@@ -3,8 +3,8 @@ import type { InputRange } from "@fanfold/job";
 import { bytesAt } from "../bytes/input-file.js";
 import type { FileState } from "../files.js";
 import { inputError, osCodeOf } from "../os-error.js";
+import { isInStore } from "../places/object-place.js";
 import { filesAt } from "./files-at.js";
-import { isInStore } from "./object-place.js";
 import { openFile } from "./open-file.js";
 
 /** The files of a folder by name, each as a function that returns the file as one range. */

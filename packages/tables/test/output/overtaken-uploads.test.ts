@@ -1,6 +1,6 @@
 import { delta } from "@fanfold/job";
 import { expect, test, vi } from "vitest";
-import { ServiceError } from "../../../stores/src/objects/service-error.js";
+import { ServiceError } from "../../../stores/src/requests/service-error.js";
 import { ConditionalStore } from "../../../stores/test/memory-store.js";
 import { discardDestination, type PublishRequest, preparePublication, publish } from "../../src/index.js";
 import { stagedJob } from "../delta-jobs.js";

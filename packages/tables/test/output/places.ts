@@ -6,7 +6,7 @@ import type { Warning } from "@fanfold/job";
 import { filesAt, isInStore } from "@fanfold/stores";
 import { beforeAll, vi } from "vitest";
 import { fileOf, temporaryFolder } from "../../../formats/test/files.js";
-import { storesVariable } from "../../../stores/src/objects/object-place.js";
+import { storesVariable } from "../../../stores/src/places/object-place.js";
 import { ConditionalRemovalStore, type MemoryStore } from "../../../stores/test/memory-store.js";
 import { type PublishRequest, prepareDestination, publish } from "../../src/index.js";
 import { siteOf } from "../../src/output/destination.js";

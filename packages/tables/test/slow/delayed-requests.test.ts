@@ -4,7 +4,7 @@ import { setImmediate } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { builtRelease, lastRelease } from "../../../../test/released/built-release.js";
 import { fileOf, temporaryFolder } from "../../../formats/test/files.js";
-import { storesVariable } from "../../../stores/src/objects/object-place.js";
+import { storesVariable } from "../../../stores/src/places/object-place.js";
 import { ConditionalRemovalStore, ConditionalStore, MemoryStore } from "../../../stores/test/memory-store.js";
 import { commitPublication, type PublishRequest } from "../../src/index.js";
 import {

@@ -3,7 +3,7 @@
 import { whileTrue } from "@fanfold/stores";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { fileOf, temporaryFolder } from "../../../formats/test/files.js";
-import { storesVariable } from "../../../stores/src/objects/object-place.js";
+import { storesVariable } from "../../../stores/src/places/object-place.js";
 import { MemoryStore } from "../../../stores/test/memory-store.js";
 import {
   commitPublication,

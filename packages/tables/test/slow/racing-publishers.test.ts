@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { seeds } from "../../../../test/sweeps.js";
 import { fileOf, recordsOf, temporaryFolder } from "../../../formats/test/files.js";
-import { storesVariable } from "../../../stores/src/objects/object-place.js";
+import { storesVariable } from "../../../stores/src/places/object-place.js";
 import { ConditionalStore } from "../../../stores/test/memory-store.js";
 import {
   commitPublication,

@@ -3,8 +3,8 @@ import type { IncomingMessage } from "node:http";
 import { textLines } from "@fanfold/job";
 import { useS3Access } from "@fanfold/stores";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { askS3 } from "../../../stores/src/objects/s3-requests.js";
-import { S3Store } from "../../../stores/src/objects/s3-store.js";
+import { askS3 } from "../../../stores/src/services/s3-requests.js";
+import { S3Store } from "../../../stores/src/services/s3-store.js";
 import {
   type Fault,
   type FaultyProxy,

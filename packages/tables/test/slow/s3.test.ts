@@ -5,9 +5,9 @@ import { type InputRange, textLines } from "@fanfold/job";
 import { inParallel, isInStore, useS3Access } from "@fanfold/stores";
 import { beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { recordsOf, temporaryFolder } from "../../../formats/test/files.js";
-import { askS3 } from "../../../stores/src/objects/s3-requests.js";
-import { S3Store } from "../../../stores/src/objects/s3-store.js";
-import { elementsOf } from "../../../stores/src/objects/s3-xml.js";
+import { elementsOf } from "../../../stores/src/places/s3-xml.js";
+import { askS3 } from "../../../stores/src/services/s3-requests.js";
+import { S3Store } from "../../../stores/src/services/s3-store.js";
 import {
   type Fault,
   keys,

@@ -1,8 +1,8 @@
 import { useS3Access } from "@fanfold/stores";
 import { beforeAll, describe, expect, test } from "vitest";
-import { askS3 } from "../../../stores/src/objects/s3-requests.js";
-import { S3Store } from "../../../stores/src/objects/s3-store.js";
-import { elementsOf, textOf } from "../../../stores/src/objects/s3-xml.js";
+import { elementsOf, textOf } from "../../../stores/src/places/s3-xml.js";
+import { askS3 } from "../../../stores/src/services/s3-requests.js";
+import { S3Store } from "../../../stores/src/services/s3-store.js";
 import { keys, type SharedS3, s3Problem, sharedS3 } from "../../../stores/test/s3-server.js";
 import { discardDestination, publish } from "../../src/index.js";
 import { nightlyJob, rowsIn, testUpdates } from "../table-updates.js";

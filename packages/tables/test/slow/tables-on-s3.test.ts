@@ -7,8 +7,8 @@ import { arrow, csv, inFolders, parquet, type ReaderSpec, textLines } from "@fan
 import { useS3Access } from "@fanfold/stores";
 import { beforeAll, describe, expect, test } from "vitest";
 import { recordsOf, takeListed, temporaryFolder } from "../../../formats/test/files.js";
-import { askS3 } from "../../../stores/src/objects/s3-requests.js";
-import { S3Store } from "../../../stores/src/objects/s3-store.js";
+import { askS3 } from "../../../stores/src/services/s3-requests.js";
+import { S3Store } from "../../../stores/src/services/s3-store.js";
 import { keys, type SharedS3, s3Problem, sharedS3 } from "../../../stores/test/s3-server.js";
 import {
   discardDestination,

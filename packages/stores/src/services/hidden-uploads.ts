@@ -3,7 +3,7 @@
  * permissions for an output cover it. The store's `list` leaves these names out.
  */
 import { randomUUID } from "node:crypto";
-import type { Upload } from "./object-store.js";
+import type { Upload } from "../places/object-store.js";
 
 export const unfinishedPrefix = ".fanfold-upload-";
 

@@ -5,10 +5,10 @@
 
 import { type IncomingMessage, request as requestHttp } from "node:http";
 import type { Backoff } from "@fanfold/job";
-import { hdfsUser } from "./hdfs-location.js";
-import { watchForSilence } from "./http-connections.js";
-import { classOf } from "./request-turn.js";
-import { askedPauseMs, retried, Transient } from "./retries.js";
+import { hdfsUser } from "../places/hdfs-location.js";
+import { watchForSilence } from "../requests/http-connections.js";
+import { classOf } from "../requests/request-turn.js";
+import { askedPauseMs, retried, Transient } from "../requests/retries.js";
 
 export interface HdfsRequest {
   readonly method: "GET" | "PUT" | "POST" | "DELETE";

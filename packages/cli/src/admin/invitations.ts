@@ -6,13 +6,13 @@ import type { ClientRequest } from "@fanfold/protocol";
 import type { AccessList, Grant, Invitation, InvitedRole } from "@fanfold/scheduler";
 import { createToken } from "@fanfold/transport";
 import type { ClusterSummary } from "fanfold";
+import type { JobCommandOptions } from "../commands/jobs.js";
 import { ask, clusterOf } from "../connection/ask-leader.js";
 import { tlsIdentityOf } from "../connection/tls-options.js";
 import { columns } from "../display/columns.js";
 import { printJson } from "../display/json-answer.js";
 import { printWarning } from "../display/print-warning.js";
 import { fingerprintOf, formatInvitation } from "../joining/invitation-text.js";
-import type { JobCommandOptions } from "./jobs.js";
 
 interface InviteOptions extends JobCommandOptions {
   readonly role: InvitedRole;

@@ -5,12 +5,12 @@
 import { clockSkewText } from "@fanfold/transport";
 import type { ClusterSummary } from "fanfold";
 import { CoordinatorClient } from "fanfold/internal";
+import type { JobCommandOptions } from "../commands/jobs.js";
 import { targetOf } from "../connection/target.js";
 import { columns } from "../display/columns.js";
 import { printJson } from "../display/json-answer.js";
 import { terminalSafe } from "../display/terminal-safe.js";
 import { quarantineLine, remainingText } from "../display/worker-text.js";
-import type { JobCommandOptions } from "./jobs.js";
 
 export async function showCluster(options: JobCommandOptions): Promise<void> {
   const view = await CoordinatorClient.describe(targetOf(options));

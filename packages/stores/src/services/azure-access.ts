@@ -1,11 +1,11 @@
 /// <reference path="./credential-libraries.d.ts" />
 /** Finds the account and the credentials for Azure: in the variables that Azure's own tools read, or through its library. */
 import { FanfoldError } from "@fanfold/job";
+import { type Expiring, givenAccess, Renewed } from "../places/store-access.js";
+import { checkedEndpoint, type Proxies, proxiesOf } from "../requests/s3-settings.js";
 import { currentVariables } from "../store-run.js";
 import { type Variables, variableNames } from "../store-variables.js";
 import { AccessSources } from "./access-sources.js";
-import { checkedEndpoint, type Proxies, proxiesOf } from "./s3-settings.js";
-import { type Expiring, givenAccess, Renewed } from "./store-access.js";
 
 export interface AzureAccess extends Expiring {
   /** The account of `az://` paths. The key and the SAS token are used for no other. */

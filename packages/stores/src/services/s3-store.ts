@@ -1,7 +1,6 @@
 /** A bucket of S3, or of any service that speaks its protocol. */
 import { FanfoldError } from "@fanfold/job";
 import { together } from "../in-parallel.js";
-import { currentStoreRun } from "../store-run.js";
 import {
   ObjectMissing,
   ObjectReplaced,
@@ -9,15 +8,16 @@ import {
   type StoredObject,
   type Upload,
   type UploadedPart,
-} from "./object-store.js";
-import type { ObjectStart } from "./object-writes.js";
+} from "../places/object-store.js";
+import type { ObjectStart } from "../places/object-writes.js";
+import { elementsOf, escaped, textOf } from "../places/s3-xml.js";
+import type { BuiltInStore } from "../places/store-access.js";
+import { isAccepted, ServiceError } from "../requests/service-error.js";
+import { type Answer, md5Of } from "../requests/service-requests.js";
+import { currentStoreRun } from "../store-run.js";
 import { s3Access, s3Variables } from "./s3-access.js";
 import { nextPage, s3Pages } from "./s3-listing.js";
 import { askS3, type S3Request } from "./s3-requests.js";
-import { elementsOf, escaped, textOf } from "./s3-xml.js";
-import { isAccepted, ServiceError } from "./service-error.js";
-import { type Answer, md5Of } from "./service-requests.js";
-import type { BuiltInStore } from "./store-access.js";
 import type { FolderPage } from "./tree-listing.js";
 
 export const s3: BuiltInStore = {

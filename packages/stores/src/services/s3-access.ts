@@ -4,10 +4,16 @@
  * once for each setting of the variables, and afterwards they are only renewed from that source.
  */
 import { FanfoldError } from "@fanfold/job";
+import {
+  type Expiring,
+  givenAccess,
+  nextSearchMs,
+  renewedBeforeMs,
+  useAccess,
+} from "../places/store-access.js";
+import { type Profile, profileOf, type S3Settings, s3Settings } from "../requests/s3-settings.js";
 import { type Variables, variableNames } from "../store-variables.js";
 import { AccessSources } from "./access-sources.js";
-import { type Profile, profileOf, type S3Settings, s3Settings } from "./s3-settings.js";
-import { type Expiring, givenAccess, nextSearchMs, renewedBeforeMs, useAccess } from "./store-access.js";
 
 interface Credentials {
   readonly accessKeyId: string;

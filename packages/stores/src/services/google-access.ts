@@ -4,11 +4,11 @@ import { sign } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { FanfoldError } from "@fanfold/job";
 import { osCodeOf } from "../os-error.js";
+import { type Expiring, givenAccess, Renewed } from "../places/store-access.js";
+import { checkedEndpoint, type Proxies, proxiesOf } from "../requests/s3-settings.js";
 import { currentVariables } from "../store-run.js";
 import { type Variables, variableNames } from "../store-variables.js";
 import { AccessSources } from "./access-sources.js";
-import { checkedEndpoint, type Proxies, proxiesOf } from "./s3-settings.js";
-import { type Expiring, givenAccess, Renewed } from "./store-access.js";
 
 export interface GoogleAccess extends Expiring {
   /** The URL of a service other than Google's. */

@@ -6,9 +6,6 @@
  */
 import { setTimeout } from "node:timers/promises";
 import { FanfoldError } from "@fanfold/job";
-import { azureAccess, azureVariables } from "./azure-access.js";
-import { type AzureRequest, askAzure } from "./azure-requests.js";
-import { hiddenKeyOf, isUnfinished, newUpload, ownerIn } from "./hidden-uploads.js";
 import {
   ObjectMissing,
   ObjectReplaced,
@@ -16,11 +13,14 @@ import {
   type StoredObject,
   type Upload,
   type UploadedPart,
-} from "./object-store.js";
-import { elementsOf, textOf } from "./s3-xml.js";
-import { isAccepted, ServiceError } from "./service-error.js";
-import type { Answer } from "./service-requests.js";
-import type { BuiltInStore, StoreFolders } from "./store-access.js";
+} from "../places/object-store.js";
+import { elementsOf, textOf } from "../places/s3-xml.js";
+import type { BuiltInStore, StoreFolders } from "../places/store-access.js";
+import { isAccepted, ServiceError } from "../requests/service-error.js";
+import type { Answer } from "../requests/service-requests.js";
+import { azureAccess, azureVariables } from "./azure-access.js";
+import { type AzureRequest, askAzure } from "./azure-requests.js";
+import { hiddenKeyOf, isUnfinished, newUpload, ownerIn } from "./hidden-uploads.js";
 import type { FolderPage } from "./tree-listing.js";
 
 export const azure: BuiltInStore = {

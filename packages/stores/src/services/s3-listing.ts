@@ -1,8 +1,8 @@
 /** Lists a bucket of S3 with `ListObjectsV2`. */
 import { FanfoldError } from "@fanfold/job";
-import type { StoredObject } from "./object-store.js";
+import type { StoredObject } from "../places/object-store.js";
+import { elementsOf, textOf } from "../places/s3-xml.js";
 import { askS3 } from "./s3-requests.js";
-import { elementsOf, textOf } from "./s3-xml.js";
 import type { FolderPage } from "./tree-listing.js";
 
 export async function* s3Pages(

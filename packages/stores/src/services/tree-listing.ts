@@ -11,7 +11,7 @@
  * prefix that was asked for.
  */
 import { isSwitchedOff, notePath } from "@fanfold/job";
-import type { InputStore, StoredObject } from "./object-store.js";
+import type { InputStore, StoredObject } from "../places/object-store.js";
 
 export interface FolderPage {
   readonly objects: readonly StoredObject[];

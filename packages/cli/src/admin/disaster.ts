@@ -18,6 +18,7 @@ import { shellWord } from "@fanfold/stores";
 import { isWildcardUrl, lockFolder } from "@fanfold/transport";
 import type { ClusterSummary } from "fanfold";
 import { CoordinatorClient } from "fanfold/internal";
+import type { JobCommandOptions } from "../commands/jobs.js";
 import { targetOf } from "../connection/target.js";
 import { printJson } from "../display/json-answer.js";
 import { terminalSafe } from "../display/terminal-safe.js";
@@ -25,7 +26,6 @@ import { ExitError } from "../exit-codes.js";
 import { readBackup } from "../files/backup-file.js";
 import { openOwnFolder } from "../files/own-folder.js";
 import { IdentityFolder } from "../joining/identity-folder.js";
-import type { JobCommandOptions } from "./jobs.js";
 
 interface RestoreOptions {
   readonly dataDir: string;

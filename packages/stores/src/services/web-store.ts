@@ -7,11 +7,11 @@ import type { IncomingMessage } from "node:http";
 import { posix } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { withoutQuery } from "@fanfold/job";
+import { headersVariable } from "../places/object-place.js";
+import { type InputStore, isMissing, ObjectReplaced, type StoredObject } from "../places/object-store.js";
 import { currentStoreRun } from "../store-run.js";
 import { codingsOf, decodedBody, headBytes, isReadableAsSent } from "./content-encoding.js";
 import { type Download, download, downloadOf } from "./downloads.js";
-import { headersVariable } from "./object-place.js";
-import { type InputStore, isMissing, ObjectReplaced, type StoredObject } from "./object-store.js";
 import { get } from "./web-requests.js";
 
 export interface WebFile extends StoredObject {

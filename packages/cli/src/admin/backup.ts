@@ -3,11 +3,11 @@
 import { resolve } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import type { CoordinatorClient } from "fanfold/internal";
+import type { JobCommandOptions } from "../commands/jobs.js";
 import { ask } from "../connection/ask-leader.js";
 import { printJson } from "../display/json-answer.js";
 import { printWarning } from "../display/print-warning.js";
 import { writeBackup } from "../files/backup-file.js";
-import type { JobCommandOptions } from "./jobs.js";
 
 export async function backUp(options: JobCommandOptions & { readonly out: string }): Promise<void> {
   const path = resolve(options.out);

@@ -2,10 +2,9 @@
 
 import { createHmac } from "node:crypto";
 import { FanfoldError } from "@fanfold/job";
-import { type AzureAccess, azureAccess, howToAuthorize } from "./azure-access.js";
-import { classOf } from "./request-turn.js";
-import { textOf } from "./s3-xml.js";
-import { ServiceError } from "./service-error.js";
+import { textOf } from "../places/s3-xml.js";
+import { classOf } from "../requests/request-turn.js";
+import { ServiceError } from "../requests/service-error.js";
 import {
   type Answer,
   cutAnswer,
@@ -16,7 +15,8 @@ import {
   type Try,
   throttled,
   withRetries,
-} from "./service-requests.js";
+} from "../requests/service-requests.js";
+import { type AzureAccess, azureAccess, howToAuthorize } from "./azure-access.js";
 
 export interface AzureRequest {
   readonly method: "GET" | "HEAD" | "PUT" | "DELETE";

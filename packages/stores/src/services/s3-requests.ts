@@ -3,11 +3,9 @@
 import { createHash } from "node:crypto";
 import { FanfoldError, withFlags } from "@fanfold/job";
 import aws4 from "aws4";
-import { grantFor } from "./granted-access.js";
-import { classOf } from "./request-turn.js";
-import { type S3Access, s3Access } from "./s3-access.js";
-import { textOf } from "./s3-xml.js";
-import { ServiceError } from "./service-error.js";
+import { textOf } from "../places/s3-xml.js";
+import { classOf } from "../requests/request-turn.js";
+import { ServiceError } from "../requests/service-error.js";
 import {
   type Answer,
   cutAnswer,
@@ -18,7 +16,9 @@ import {
   type Try,
   throttled,
   withRetries,
-} from "./service-requests.js";
+} from "../requests/service-requests.js";
+import { grantFor } from "./granted-access.js";
+import { type S3Access, s3Access } from "./s3-access.js";
 
 export interface S3Request {
   readonly method: "GET" | "HEAD" | "PUT" | "POST" | "DELETE";

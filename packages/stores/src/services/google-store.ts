@@ -7,10 +7,6 @@
 import { FanfoldError } from "@fanfold/job";
 import { requestsAtATime } from "../files.js";
 import { inParallel } from "../in-parallel.js";
-import { shellWord } from "../shell-words.js";
-import { googleAccess, googleVariables } from "./google-access.js";
-import { askGoogle, type GoogleRequest } from "./google-requests.js";
-import { hiddenKeyOf, isUnfinished, newUpload, ownerIn } from "./hidden-uploads.js";
 import {
   ObjectMissing,
   ObjectReplaced,
@@ -18,10 +14,14 @@ import {
   type StoredObject,
   type Upload,
   type UploadedPart,
-} from "./object-store.js";
-import { isAccepted, ServiceError } from "./service-error.js";
-import { type Answer, md5Of } from "./service-requests.js";
-import type { BuiltInStore } from "./store-access.js";
+} from "../places/object-store.js";
+import type { BuiltInStore } from "../places/store-access.js";
+import { isAccepted, ServiceError } from "../requests/service-error.js";
+import { type Answer, md5Of } from "../requests/service-requests.js";
+import { shellWord } from "../shell-words.js";
+import { googleAccess, googleVariables } from "./google-access.js";
+import { askGoogle, type GoogleRequest } from "./google-requests.js";
+import { hiddenKeyOf, isUnfinished, newUpload, ownerIn } from "./hidden-uploads.js";
 import type { FolderPage } from "./tree-listing.js";
 
 export const google: BuiltInStore = {

@@ -3,13 +3,13 @@
 import { FanfoldError } from "@fanfold/job";
 import type { CheckedWorker } from "@fanfold/protocol";
 import { resolveLocation } from "@fanfold/stores";
+import type { JobCommandOptions } from "../commands/jobs.js";
 import { ask } from "../connection/ask-leader.js";
 import { columns } from "../display/columns.js";
 import { printJson } from "../display/json-answer.js";
 import { printWarning } from "../display/print-warning.js";
 import { terminalSafe } from "../display/terminal-safe.js";
 import { ExitError } from "../exit-codes.js";
-import type { JobCommandOptions } from "./jobs.js";
 
 export async function checkCluster(given: string, options: JobCommandOptions): Promise<void> {
   const path = resolveLocation(given);

@@ -4,13 +4,13 @@ import { FanfoldError } from "@fanfold/job";
 import type { MembersChange } from "@fanfold/protocol";
 import type { Member } from "@fanfold/scheduler";
 import { InvalidArgumentError } from "commander";
+import type { JobCommandOptions } from "../commands/jobs.js";
 import { ask, clusterOf } from "../connection/ask-leader.js";
 import { schemed } from "../connection/tls-options.js";
 import { printJson } from "../display/json-answer.js";
 import { printWarning } from "../display/print-warning.js";
 import { terminalSafe } from "../display/terminal-safe.js";
 import { parsePeers } from "../option-values.js";
-import type { JobCommandOptions } from "./jobs.js";
 
 export function addMember(member: string, options: JobCommandOptions): Promise<void> {
   return changeMembers({ add: memberOf(member) }, options);

@@ -3,9 +3,7 @@
  * is a hidden folder with a file per part, which the NameNode joins without copying them.
  */
 import { randomUUID } from "node:crypto";
-import { hdfsUser } from "./hdfs-location.js";
-import { askHdfs, HdfsError, type HdfsRequest } from "./hdfs-requests.js";
-import { hiddenKeyOf, newUpload, unfinishedPrefix } from "./hidden-uploads.js";
+import { hdfsUser } from "../places/hdfs-location.js";
 import {
   ObjectMissing,
   ObjectReplaced,
@@ -13,8 +11,10 @@ import {
   type StoredObject,
   type Upload,
   type UploadedPart,
-} from "./object-store.js";
-import type { BuiltInStore } from "./store-access.js";
+} from "../places/object-store.js";
+import type { BuiltInStore } from "../places/store-access.js";
+import { askHdfs, HdfsError, type HdfsRequest } from "./hdfs-requests.js";
+import { hiddenKeyOf, newUpload, unfinishedPrefix } from "./hidden-uploads.js";
 
 export const webhdfs: BuiltInStore = {
   scheme: "webhdfs",

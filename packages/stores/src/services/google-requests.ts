@@ -1,9 +1,8 @@
 /** Sends authorized requests to the JSON API of Google Cloud Storage. */
 
 import { FanfoldError } from "@fanfold/job";
-import { type GoogleAccess, googleAccess } from "./google-access.js";
-import { classOf } from "./request-turn.js";
-import { ServiceError } from "./service-error.js";
+import { classOf } from "../requests/request-turn.js";
+import { ServiceError } from "../requests/service-error.js";
 import {
   type Answer,
   cutAnswer,
@@ -12,7 +11,8 @@ import {
   type Try,
   throttled,
   withRetries,
-} from "./service-requests.js";
+} from "../requests/service-requests.js";
+import { type GoogleAccess, googleAccess } from "./google-access.js";
 
 export interface GoogleRequest {
   readonly method: "GET" | "POST" | "DELETE";
