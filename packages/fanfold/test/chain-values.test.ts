@@ -135,11 +135,14 @@ it("writes an outer join of undeclared fields to Parquet", async () => {
 });
 
 it.each<object>([{ commitEvery: 5 }, { vacuum: 7 }, { compact: "yes" }, { within: "id" }, { maxDeleted: 3 }])(
-  "ignores %o with a warning, as 0.5.0 did",
+  "refuses %o, which cannot apply",
   (odd) => {
-    const [fields, warnings] = [{ id: "int32" } as const, [expect.stringContaining(Object.keys(odd)[0]!)]];
-    expect(delta({ fields, ...odd })).toEqual({ ...delta({ fields }), warnings });
-    expect(postgresSink({ table: "t", ...odd })).toMatchObject({ warnings });
+    const refusal = { code: "JOB_INVALID", message: expect.stringContaining(Object.keys(odd)[0]!) };
+    expect(() => delta({ fields: { id: "int32" }, ...odd })).toThrow(expect.objectContaining(refusal));
+    const sink = () => postgresSink({ table: "t", ...odd });
+    // PostgreSQL has no options of these names.
+    if ("vacuum" in odd || "compact" in odd) expect(sink()).toMatchObject({ warnings: [refusal.message] });
+    else expect(sink).toThrow(expect.objectContaining(refusal));
   },
 );
 
