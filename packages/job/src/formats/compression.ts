@@ -13,5 +13,5 @@ export function compressionPart(
 ): CompressionOption {
   if (compression === undefined) return {};
   if (compression === "gzip" || compression === "zstd") return { compression };
-  throw formatInvalid(`${format}: compression must be "gzip" or "zstd"`);
+  throw formatInvalid(`${format}: compression must be "gzip" or "zstd", or be left out`);
 }

@@ -200,7 +200,7 @@ function checkValues(options: CsvOptions): void {
   const rules: readonly (readonly [isRight: boolean, rule: string])[] = [
     [
       (options.header ?? true) === true || Array.isArray(options.header),
-      'header must be an array of the columns\' names, or true. For files without a header, give the names: header: ["a", "b"]',
+      'header must be an array of the columns\' names, or true. To read files without a header, give the names: header: ["a", "b"]',
     ],
     // The reader checks the length, because the writer can use any.
     [typeof delimiter === "string" && delimiter !== "", "delimiter must be one character"],
