@@ -28,6 +28,7 @@ export interface Commit {
   /** In place of `removed`. */
   readonly replacement?: Replacement | undefined;
   readonly label?: string;
+  readonly notes?: Readonly<Record<string, string>>;
   /** Set if it takes over no manifests, and names no parent. */
   readonly replacesTable?: true;
 }
@@ -102,7 +103,7 @@ export class LocalTable {
   }
 
   async commit(
-    { added = [], removed, deletes = [], label, replacesTable, replacement: given }: Commit,
+    { added = [], removed, deletes = [], label, replacesTable, replacement: given, notes: own }: Commit,
     next: NewSnapshot = this.newSnapshot(added),
   ): Promise<void> {
     if (replacesTable) this.metadata = { ...this.metadata, "current-snapshot-id": -1 };
@@ -114,7 +115,7 @@ export class LocalTable {
             includes: ({ file_path: path }: DataFile) =>
               removed.some((name) => path === join(this.dir, name)),
           };
-    const notes = label === undefined ? {} : { operation: label };
+    const notes = { ...own, ...(label && { operation: label }) };
     const { snapshot } = (await next.after(this.table, await this.manifests(), { replacement, notes })) as {
       readonly snapshot: Snapshot & { readonly "first-row-id"?: number; readonly "added-rows"?: number };
     };
