@@ -104,6 +104,13 @@ describe("newRows()", () => {
     expect([await load.run(), load.found, load.warnings]).toEqual([["c", "d", "e"], 6, []]);
   });
 
+  it("keeps the table's rows in each position, by which it notices a replacement", async () => {
+    const load = await loaded({ added: ["a"] });
+    await load.table.commit({ added: ["b"] });
+    await load.run();
+    expect(Object.values(load.positions).map((text) => JSON.parse(text).rows)).toEqual([4]);
+  });
+
   it("brings an output that is behind only as far as the others", async () => {
     const load = await loaded({ added: ["a"] });
     const behind = load.positions;

@@ -144,6 +144,13 @@ describe("a load", () => {
     expect([mark(), shop.rollBack() && mark(), shop.rollBack() && mark()]).toEqual([6, 5, 0]);
   });
 
+  it("has an unknown mark if the snapshots that would tell have expired after a rollback", async () => {
+    const shop = new Shop();
+    await shop.run({}, loading(0, 5));
+    shop.rollBack().expire();
+    expect(shop.begin(loading(0, 0)).stateIn(shop.table)).toMatchObject({ mark: 0, isUnknown: true });
+  });
+
   it("tells a table with rows and no mark from an empty one", async () => {
     const shop = new Shop();
     const state = () => shop.begin(loading(0, 0)).stateIn(shop.table);
@@ -189,4 +196,16 @@ it("a job without a mode writes only to a table without snapshots", async () => 
   await shop.run(options);
   expect(() => shop.begin(options)).toThrow("already exists");
   expect(await shop.run({ ...options, force: true })).toBe("added");
+});
+
+it("a job's partitionBy must be that of the table", () => {
+  const shop = new Shop();
+  const fields = [{ name: "id", transform: "identity", "source-id": 1, "field-id": 1000 }];
+  shop.metadata = { ...shop.metadata, "partition-specs": [{ "spec-id": 0, fields }] };
+  const layoutWith = (partitionBy: string[]) => () => {
+    const writer = { ...output.writer, table: { ...output.writer.table, partitionBy } };
+    return new TableTarget({ writer } as OutputTable, { out: "out" } as Destination).layoutIn(shop.table);
+  };
+  expect(layoutWith(["id"])).not.toThrow();
+  expect(layoutWith([])).toThrow("is partitioned by id, but");
 });

@@ -45,6 +45,7 @@ const forced: Given[] = [[1], [2, 1, "0 8"], [3, 2, "force"]];
 
 test.each<[string, Metadata, number]>([
   ["a rollback to it", tableOf("8 2 2", 2, forced), 8],
+  ["a rollback of force to a later commit", tableOf(undefined, 4, [...forced, [4, 2]]), 8],
   ["a rollback behind it", tableOf("8 2 2", 1, forced), 0],
   ["force", tableOf(undefined, 3, forced), 0],
   ["a rollback of force", tableOf(undefined, 2, forced), 8],
