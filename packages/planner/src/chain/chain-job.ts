@@ -53,9 +53,13 @@ const starts = {
   bundleFormat,
 };
 
+let engine: object | undefined;
+
 /** Call it before a bundle is loaded. A bundle has no planner, so its `from()` is that of the process. It also checks `bundleFormat` here. */
 export function provideChains(): void {
-  Reflect.set(globalThis, Symbol.for("fanfold.chains"), serveStoredBundles(starts));
+  // An incremental run would take another object for a change that the job has made to the globals.
+  engine ??= serveStoredBundles(starts);
+  Reflect.set(globalThis, Symbol.for("fanfold.chains"), engine);
 }
 
 /** Returns undefined if the export is something else, such as a pipeline. */
