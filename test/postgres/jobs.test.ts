@@ -252,7 +252,7 @@ describe.skipIf(!hasPostgres)("what a job says", () => {
     const pipeline = fileURLToPath(new URL("./jobs/two-tables.ts", import.meta.url));
     expect(await fanfold(["run", pipeline, "--quiet", "--set", `trace=${at("trace")}`])).toMatchObject({
       exitCode: 0,
-      stderr: expect.stringContaining('postgresSink: "batchSize" is not an option'),
+      stderr: expect.stringContaining('postgresSink: "purpose" is not an option'),
     });
   });
 });

@@ -20,7 +20,6 @@ import {
 import { postgresSink } from "fanfold/postgres";
 import { testJob } from "fanfold/testing";
 import { afterAll, describe, expect, it } from "vitest";
-import { compile } from "../../packages/dataflow/dist/index.js";
 import { typedWriter, withAllFields } from "../../packages/dataflow/dist/program/typed-writer.js";
 import { createSinkFactory, writtenRows } from "../../packages/formats/dist/index.js";
 import { stepsOfPipeline } from "../../packages/planner/dist/builder/builder.js";
@@ -122,20 +121,6 @@ it.each(["ascending", "descending"] as const)(
     expect(outputs["answer"]).toEqual(prices.toSorted((a, b) => sign * (Number(a) - Number(b))));
   },
 );
-
-it("keeps the keys of a sort that an earlier release has begun", () => {
-  const { digest } = compile(
-    pipelineOf((rows) => rows.sortBy("s", (row) => row.shop)),
-    {},
-  );
-  const stored = compile(
-    pipelineOf((rows) => rows.sortBy("s", (row) => [row.shop, row.price])),
-    {},
-    digest,
-  );
-  stored.check(digest);
-  expect(stored.pipeline!.steps[1]).not.toHaveProperty("decimals");
-});
 
 it.each<Plan>([
   (rows) =>

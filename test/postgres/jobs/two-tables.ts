@@ -2,7 +2,7 @@ import { appendFileSync } from "node:fs";
 import { definePipeline } from "fanfold";
 import { postgres, postgresSink } from "fanfold/postgres";
 
-const manyOptions = { table: "many", batchSize: 100 };
+const manyOptions = { table: "many", purpose: "audit" };
 
 export default definePipeline({
   name: "two-tables",
