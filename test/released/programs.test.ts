@@ -20,7 +20,7 @@ it("helpers that are generic in aggregators, results, join fields and async opti
     export const byNames = (a: Rows<CsvRow>, b: Rows<CsvRow>, names: Record<string, string>) => a.joinOn(b, names, "anti");
     export const byTyped = (a: Rows<{ id: string; n: number }>, b: Rows<{ code: string }>, name: "id") => a.joinOn(b, { [name]: "code" });
     export const byGiven = <T, U>(a: Rows<T>, b: Rows<U>, on: Parameters<typeof a.joinOn<U>>[1]) => a.joinOn(b, on);
-    export const version = ({ cache }: BatchOptions<number>): string => (cache ? cache.version.toUpperCase() : "");
+    export const version = ({ cache }: BatchOptions<number>): string => (cache ? (cache.version ?? "") : "");
     export const keyed: AsyncOptions<string> = { cache: { key: (text) => text.trim() } };
     export const passed = (rows: Rows<string>) => rows.mapAsync("a", (text) => text, keyed);
     // @ts-expect-error
