@@ -72,7 +72,14 @@ export async function commandCalls(release: string): Promise<Program[]> {
       name: "an append to the release's tables",
       files,
       steps: [
-        { run: `node '${release}/packages/cli/bin/fanfold.js' ${run} sales.csv --out out --mode append` },
+        // The release's command refuses a project with a newer Fanfold, so it gets one of its own.
+        {
+          run: `mkdir -p old/node_modules && ln -s '${release}' old/node_modules/fanfold && cp job.ts sales.csv old`,
+        },
+        {
+          run: `cd old && node '${release}/packages/cli/bin/fanfold.js' ${run} sales.csv --out ../out --mode append`,
+        },
+        { run: "rm -r old" },
         report(`${run} sales.csv --out out --mode append`),
       ],
     },
