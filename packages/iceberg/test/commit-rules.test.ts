@@ -38,7 +38,12 @@ class Shop extends LocalTable {
     const destination = { out: "out", mode: "append", force: false, ...options } as Destination;
     const layout = new TableTarget(output, destination).layoutIn(this.table);
     const tables = [
-      { root: layout.dataFolder, isRead, snapshot: this.table.current && idOf(this.table.current) },
+      {
+        root: layout.dataFolder,
+        version: 0,
+        isRead,
+        snapshot: this.table.current && idOf(this.table.current),
+      },
     ];
     const sinks = [{ output: "part", description: JSON.stringify(layout) }];
     return new TableTarget(output, { ...destination, basis: { tables, sinks, ...basis } } as Destination);
