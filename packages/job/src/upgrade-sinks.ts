@@ -8,7 +8,7 @@ export function upgradeExtension<E extends { readonly flow?: unknown; readonly c
   return { commitsInBatches: stored.flow !== undefined, ...stored };
 }
 
-/** Such a sink spares the stored rows of a sync only after a skipped file, so it is told that skipped records were files. */
+/** Reports skipped records as skipped files, because the sync of an old sink keeps its rows only after a skipped file. */
 export function skippedFor(
   extension: { readonly keepsSkipped?: true } | undefined,
   skipped: SkippedInput | undefined,

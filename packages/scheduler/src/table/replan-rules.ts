@@ -3,7 +3,7 @@
  * number, so no finished task fits the new plan, and all stages run again.
  *
  * Journals do not depend on the plan: they are found by the name of their async step, and by the hash of each row. So paid
- * calls stay, and written batches are skipped, provided that the same rows arrive. Where that is in doubt, the job fails.
+ * calls stay, and written batches are skipped, provided that the same rows arrive. If the rows may differ, the job fails.
  */
 import type { ErrorReport, Plan } from "@fanfold/job";
 import { replansMax } from "../limits.js";

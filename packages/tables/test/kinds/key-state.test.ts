@@ -64,7 +64,7 @@ test("the same key of an unrelated job is ignored", () => {
   expect(keyStateOf(run, marks)).toEqual({ isRepeat: false, digest });
 });
 
-test("a schedule is told to take the name of its twin, because it takes no answer", () => {
+test("a schedule gets the advice to use the other job's name, because it has no --recover", () => {
   expect(() => keyStateOf({ ...run, digest: digest + 1 }, [output("a", 0, twin)])).toThrow(
     "submit the schedule with --name old-name",
   );
@@ -76,13 +76,13 @@ test.each([digest, digest + 1])("a rollback that may have undone the key makes t
   );
 });
 
-test.each([twin, { isUnknown: true } as const])("the answers settle the doubt %j", (doubt) => {
-  const [doubtful, lacking] = [output("a", 0, doubt), output("b", 0)];
-  expect(keyStateOf(run, [doubtful], ["all"])).toEqual({ isRepeat: false, digest });
-  expect(keyStateOf(run, [output("a", digest, doubt)])).toEqual({ isRepeat: true, digest });
-  expect(keyStateOf(run, [doubtful, output("b", digest)], ["repeat"]).isRepeat).toBe(true);
+test.each([twin, { isUnknown: true } as const])("--recover decides for the mark %j", (facts) => {
+  const [unclear, lacking] = [output("a", 0, facts), output("b", 0)];
+  expect(keyStateOf(run, [unclear], ["all"])).toEqual({ isRepeat: false, digest });
+  expect(keyStateOf(run, [output("a", digest, facts)])).toEqual({ isRepeat: true, digest });
+  expect(keyStateOf(run, [unclear, output("b", digest)], ["repeat"]).isRepeat).toBe(true);
 
-  const { isRepeat, ...decided } = keyStateOf(run, [doubtful, lacking], ["repeat"]);
+  const { isRepeat, ...decided } = keyStateOf(run, [unclear, lacking], ["repeat"]);
   const basis = { tables: [], sinks: [], ...decided };
   const outcomes = ["a", "b"].map((name) => markOutcome(markStepOf({ basis, once: run }, name)!, 0));
   expect([isRepeat, outcomes]).toEqual([false, ["skip", "commit"]]);

@@ -1,4 +1,4 @@
-/** What a run does about a job that has stopped with the lock. Tests that wait for a holder are in the isolated files. */
+/** A run finds the lock of a job that has stopped. Tests that wait for a holder are in the isolated files. */
 import { utimesSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, test, vi } from "vitest";
