@@ -1,4 +1,5 @@
 /** The leader runs or records each due time once, whatever happens to the clock and the schedule. */
+import { encodeValue } from "@fanfold/records";
 import type { SpecOptions } from "@fanfold/scheduler";
 import { describe, expect, it } from "vitest";
 import { Cluster, hourMs } from "./scheduled-cluster.js";
@@ -108,6 +109,82 @@ describe("the leader", () => {
       expect([untilOf(name), untilOf("elsewhere")]).toEqual([untilMs, undefined]);
     },
   );
+
+  it("starts one run for a request that is sent twice, and another for another request", async () => {
+    const cluster = await clusterWith([]);
+    await cluster.act("n", "run", { key: "first" });
+    await cluster.settle();
+    expect(cluster.table.jobOfKey("first")).toBeDefined();
+    cluster.nowMs += hourMs;
+    await cluster.act("n", "run", { key: "second" });
+    expect(cluster.started).toEqual({ n: ["06-01T00:00", "06-01T01:00"] });
+  });
+
+  it("lets a run by hand take the place of a retry, but not of a backfill", async () => {
+    const cluster = await clusterWith([], { retryForMs: 2 * hourMs });
+    cluster.nowMs = noon(1);
+    await cluster.settle("fails");
+    cluster.nowMs += 1;
+    await cluster.act("n", "run");
+    await passTo(cluster, noon(1) + 3 * hourMs);
+    await cluster.backfill("n", "2027-06-01", "2027-06-01", { isConfirmed: true });
+    await cluster.act("n", "run");
+    expect(cluster.started).toEqual({ n: ["06-01T10:00", "06-01T10:00", "06-01T13:00"] });
+  });
+
+  it.each<[string, Parameters<Cluster["set"]>[1], Parameters<Cluster["set"]>[2], boolean]>([
+    ["appends", ["adds"], { options: { mode: "append" } }, true],
+    ["has keys", [], { options: keyedOptions }, true],
+    ["replaces a partition", [], { options: { partition: { shop: "Ulm" } } }, false],
+  ])(
+    "finishes a failed commit before the next run only if the job adds rows: %s",
+    async (_, effects, more, isResumed) => {
+      const cluster = await clusterWith(effects, more);
+      cluster.nowMs = noon(1);
+      const [jobId] = await cluster.tick();
+      cluster.end(jobId!, "fails in its commit", { isResumable: true });
+      cluster.nowMs = noon(2);
+      expect((await cluster.tick()).includes(jobId!)).toBe(isResumed);
+    },
+  );
+
+  it.each<[string, Parameters<Cluster["set"]>[2]]>([
+    ["uses its due time", {}],
+    ["has keys", { params: encodeValue({}), options: keyedOptions }],
+  ])("does not run a waiting day that was run by hand meanwhile, if the job %s", async (_, more) => {
+    const cluster = await clusterWith(["adds"], more);
+    await cluster.act("n", "pause");
+    cluster.nowMs = noon(1) + hourMs;
+    await cluster.act("n", "resume");
+    await cluster.backfill("n", "2027-06-01", "2027-06-01");
+    await cluster.act("n", "run");
+    await passTo(cluster, cluster.nowMs);
+    expect(cluster.started).toEqual({ n: ["06-01T10:00"] });
+    expect(await cluster.calendar("n")).toEqual(["06-01 succeeded"]);
+  });
+
+  it("changes only what an update names", async () => {
+    const cluster = await clusterWith([]);
+    const next = () => cluster.table.schedules.get("n")!.nextMs;
+    await cluster.update("n", { timeZone: "UTC" });
+    expect(next()).toBe(at(1, 12));
+    await cluster.update("n", { cron: "0 7 * * *" });
+    await cluster.update("n", { policy: { retryForMs: 2 } });
+    expect([next(), cluster.table.schedules.get("n")!.retryForMs]).toEqual([at(1, 7), 2]);
+    await cluster.set("f", [], { after: "n" });
+    await cluster.update("f", { policy: { retryForMs: 1 } });
+    expect(cluster.table.schedules.get("f")).toMatchObject({ after: "n", retryForMs: 1 });
+    await expect(cluster.update("f", { timeZone: "UTC" })).rejects.toThrow("--time-zone needs --cron");
+  });
+
+  it("answers a change that its term leaves undecided, and the schedule goes on", async () => {
+    const cluster = await clusterWith([]);
+    await expect(cluster.loseTermDuring(() => cluster.act("n", "pause"))).rejects.toMatchObject({
+      code: "NOT_LEADER",
+    });
+    await passTo(cluster, noon(1));
+    expect(cluster.started).toEqual({ n: ["06-01T10:00"] });
+  });
 
   it("refuses to change the period of a schedule, or to follow one with another", async () => {
     const cluster = await clusterWith([], { options: { period: "day" } });

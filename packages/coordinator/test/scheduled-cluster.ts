@@ -51,6 +51,7 @@ export class Cluster {
   /** The due times of each schedule's runs, in the order of their starts. */
   readonly started: Record<string, string[]> = {};
   #ids = 0;
+  #isDeciding = true;
   #service = this.#newLeader();
 
   constructor(now: string) {
@@ -59,7 +60,10 @@ export class Cluster {
   }
 
   #newLeader(): ScheduleService {
-    const log = { propose: (command: Command) => void this.apply(command), confirm: async () => undefined };
+    const log = {
+      propose: (command: Command) => void (this.#isDeciding && this.apply(command)),
+      confirm: async () => undefined,
+    };
     return new ScheduleService({
       log: Object.defineProperty(log, "table", { get: () => this.table }),
       nodeLog: { error: (_fields: unknown, text: string) => expect.fail(text) },
@@ -133,9 +137,26 @@ export class Cluster {
   act(
     name: string,
     action: "pause" | "resume" | "cancel" | "run" | "delete",
-    more: { isConfirmed?: true } = {},
+    more: { isConfirmed?: true; key?: string } = {},
   ): Promise<ScheduleSummary[]> {
     return this.#service.request({ type: "changeSchedule", name, action, ...more }, ann);
+  }
+
+  update(
+    name: string,
+    changes: { cron?: string; timeZone?: string; after?: string; policy?: RunPolicy },
+  ): Promise<ScheduleSummary[]> {
+    return this.#service.request({ type: "updateSchedule", name, ...changes }, ann);
+  }
+
+  /** Ends the leader's term while the log has not decided a change. */
+  async loseTermDuring(request: () => Promise<unknown>): Promise<unknown> {
+    this.#isDeciding = false;
+    const answer = request();
+    await new Promise(setImmediate);
+    this.#service.dismiss({ code: "NOT_LEADER", message: "the term has ended" });
+    this.#isDeciding = true;
+    return answer;
   }
 
   async calendar(name: string): Promise<string[]> {
@@ -150,7 +171,11 @@ export class Cluster {
     return [...this.table.jobs()].flatMap(({ id, isFinished }) => (isFinished ? [] : id));
   }
 
-  end(jobId: string, how: "succeeds" | "fails" | "fails in its commit" = "succeeds"): void {
+  end(
+    jobId: string,
+    how: "succeeds" | "fails" | "fails in its commit" = "succeeds",
+    more: { isResumable?: true } = {},
+  ): void {
     const common = { jobId, atMs: this.nowMs };
     const manifest = { out: "/", files: [] };
     if (how !== "fails") {
@@ -162,7 +187,13 @@ export class Cluster {
     if (how === "succeeds") {
       this.apply({ type: "participantCommitted", ...common, participant: 0 });
       this.apply({ type: "jobPublished", ...common, manifest });
-    } else this.apply({ type: "jobFailed", ...common, error: { code: "INPUT_NOT_FOUND", message: "late" } });
+    } else
+      this.apply({
+        type: "jobFailed",
+        ...common,
+        error: { code: "INPUT_NOT_FOUND", message: "late" },
+        ...more,
+      });
     expect(this.table.job(jobId)!.state).toBe(how === "succeeds" ? "succeeded" : "failed");
   }
 
