@@ -1,4 +1,5 @@
 /** The actions of an operator on the page, in a real browser. The tests share one cluster, except for that of the failover. */
+// @module-tag breadth
 import { existsSync, mkdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -198,9 +199,7 @@ describe.skipIf(chromiumPath === undefined)("an operator on the page", { timeout
     });
   });
 
-  it("confirms with --yes a retry or a resume that replaces a later job's output", {
-    tags: "breadth",
-  }, async () => {
+  it("confirms with --yes a retry or a resume that replaces a later job's output", async () => {
     const chain = (id: number): string =>
       `from("rows.csv").orderBy("id").limit(1).map(() => { if (existsSync(${JSON.stringify(at(`broken-${id}`))})) throw new Error("no"); return { id: ${id} }; })`;
     write("broken-1");

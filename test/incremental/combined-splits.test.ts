@@ -1,4 +1,5 @@
 /** Incremental runs of so many files that each task reads several, and merges their partial groups. */
+// @module-tag breadth
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, rmSync, truncateSync } from "node:fs";
 import { explainJob } from "fanfold";
@@ -145,9 +146,7 @@ itEach(Object.entries({ ...kinds, ...furtherKinds }), (kind) => kind in furtherK
   },
 );
 
-it("keeps the parts through runs that need only their merged results, and explains a run by its files", {
-  tags: "breadth",
-}, async () => {
+it("keeps the parts through runs that need only their merged results, and explains a run by its files", async () => {
   const project = new Files(summed);
   await project.run();
   for (let run = 0; run < 4; run += 1) expect((await project.run()).reasons).toEqual([]);
@@ -188,9 +187,7 @@ it("does not cache a merged result if one part has read outside data, or if its 
   expect(linesOf(bytes)).toEqual(["24"]);
 });
 
-it("takes the same sample as without combining, also after a new file has moved the others", {
-  tags: "breadth",
-}, async () => {
+it("takes the same sample as without combining, also after a new file has moved the others", async () => {
   const project = new Files(pipeline('.sample(0.5).groupBy("file", { n: count() }).map(Object.values)'));
   await project.run();
   project.write({ "in/10-new": textOf(99) });
@@ -219,9 +216,7 @@ it.each([
 
 const command = ["run", "job.ts", "in", "--out", "out", "--incremental", "--workers", "1", "--json"];
 
-it("notices a changed variable that only one part has read, and combines nothing without the analysis", {
-  tags: "breadth",
-}, async () => {
+it("notices a changed variable that only one part has read, and combines nothing without the analysis", async () => {
   const project = new Files(
     pipeline(`.map((row) => ({ n: row.file === "20" ? Number(process.env.RATE) : 0 }))
       .groupBy([], { total: sum("n") }).map(Object.values)`),

@@ -1,4 +1,5 @@
 /** Tests what an incremental run knows of the data that a job's code reads by itself, also on other runtimes. */
+// @module-tag breadth
 import { spawnSync } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";

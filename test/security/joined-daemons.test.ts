@@ -1,4 +1,5 @@
 /** Daemons of a cluster with invitations, over their life: wrong clocks, renewals, revocation, restore and health checks. */
+// @module-tag breadth
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, it } from "vitest";

@@ -2,6 +2,7 @@
  * A job whose code is large comes and goes over slow lines: it takes its time, and costs nobody a lease. The coordinator
  * runs in this process, with a lease that is short to wait for.
  */
+// @module-tag breadth
 import { randomBytes } from "node:crypto";
 import { mkdirSync, readFileSync, rmSync, symlinkSync, watch, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// @module-tag breadth
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
 import { itEach } from "../../../../test/tags.js";
@@ -68,9 +69,7 @@ it("busy tasks on throttled storage count as no hang, and no paid call is repeat
   expect({ failure, repeats, alarms }).toEqual({ failure: undefined, repeats: 0, alarms: [] });
 });
 
-it("no task with paid calls is repeated on storage that is slow and silent everywhere", {
-  tags: "breadth",
-}, async () => {
+it("no task with paid calls is repeated on storage that is slow and silent everywhere", async () => {
   const { failure, trace } = await (await prepared({ hangs: "slow", workers: 4 }, paid)).run(1, true);
   // Stage 1 makes the calls.
   const starts = trace.filter((line) => /assignTask \w+-1-/.test(line));

@@ -1,4 +1,5 @@
 /** A worker freezes at each of its requests to a store in turn, while others end its job and publish the next one. */
+// @module-tag breadth
 
 import { whileTrue } from "@fanfold/stores";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";

@@ -1,4 +1,5 @@
 /** Stops a day's append to a Delta table and plain files at each storage call. Then comes its rerun, or first the next day. */
+// @module-tag breadth
 import { rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { setImmediate } from "node:timers/promises";
@@ -107,8 +108,4 @@ test.each<Scenario>([
   ["without a key", "AWS", "fails on a cluster", "the next day"],
 ])("a day %s on %s %s, and then comes %s", stopAtEachCall);
 
-test.each(sampled(scenarios, 13))(
-  "further: a day %s on %s %s, and then comes %s",
-  { tags: "breadth" },
-  stopAtEachCall,
-);
+test.each(sampled(scenarios, 13))("further: a day %s on %s %s, and then comes %s", stopAtEachCall);
