@@ -26,6 +26,7 @@ const works: Readonly<Record<Switch, readonly Work[]>> = {
   "hash-reduce": ["zipf words-kernel", "own summed"],
   "undecoded-pairs": ["sort sort-fixed"],
   "column-loops": ["tpch q01"],
+  "decoded-columns": ["etl q07"],
   "direct-encoding": ["h2o q15"],
   "dictionary-memo": ["h2o q02", "tpch q01"],
   "column-output": ["h2o q12"],

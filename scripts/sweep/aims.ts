@@ -13,6 +13,7 @@ import {
   distinctOn,
   extendTwice,
   filter,
+  flatMap,
   groupBy,
   inTurn,
   joinOn,
@@ -80,6 +81,9 @@ export const aims: Readonly<Partial<Record<Switch, Aim>>> = {
   "kernel-map": { steps: [countAndSum, inTurn(modify, countAndSum), ...pairJobs], formats: ["jsonl", "csv"] },
   "undecoded-pairs": { steps: [sorting("string")], writer: "textLines" },
   "dictionary-memo": { steps: [countAndSum, groupBy(2, "count"), ...joins], formats: ["parquet"] },
+  "decoded-columns": {
+    steps: [orderBy, inTurn(flatMap, orderBy), distinct, distinctOn, window, inTurn(orderBy, modify)],
+  },
   "column-output": { steps: [select, modify, ...filters], formats: ["parquet", "csv"], writer: "parquet" },
   "nested-columns": {
     steps: [select, nest, nest],

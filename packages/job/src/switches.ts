@@ -27,6 +27,7 @@ export const switches = [
   "hash-reduce",
   "undecoded-pairs",
   "column-loops",
+  "decoded-columns",
   "direct-encoding",
   "dictionary-memo",
   "column-output",

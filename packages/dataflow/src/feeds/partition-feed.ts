@@ -5,7 +5,7 @@
 
 import { join } from "node:path";
 import type { FanfoldError } from "@fanfold/job";
-import type { ReduceChain } from "../program/program.js";
+import type { PendingRows, ReduceChain } from "../program/program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import { addWorkFolder } from "../segment/work-area.js";
 import type { Shuffle } from "../shuffle-spec.js";
@@ -31,6 +31,9 @@ export abstract class PartitionFeed implements Feed {
   protected groups: Groups | undefined;
   /** Set if bad records are skipped. */
   protected tried: TriedGroups | undefined;
+  /** Set if rows are buffered as columns before they are passed on. */
+  protected waiting: PendingRows | undefined;
+  #rowsAtOnce = 1;
 
   constructor(attempt: Attempt, options: ReduceAttemptOptions) {
     this.attempt = attempt;
@@ -46,7 +49,8 @@ export abstract class PartitionFeed implements Feed {
 
   progress(): ReturnType<Feed["progress"]> {
     const { recordsIn, bytesIn } = this.metrics();
-    return { recordsIn, bytesIn: this.#sum(({ bytesRead }) => bytesRead), bytesTotal: bytesIn };
+    const passed = Math.max(0, recordsIn - (this.waiting?.length ?? 0));
+    return { recordsIn: passed, bytesIn: this.#sum(({ bytesRead }) => bytesRead), bytesTotal: bytesIn };
   }
 
   metrics(): ReturnType<Feed["metrics"]> {
@@ -117,21 +121,39 @@ export abstract class PartitionFeed implements Feed {
   /** Calls `step` for each group. */
   protected async eachGroup(groups: Groups, step: () => PromiseLike<unknown> | undefined): Promise<void> {
     if (this.tried !== undefined) return await this.tried.all(step);
-    const { pace } = this.attempt;
+    const [{ pace }, { waiting }] = [this.attempt, this];
     let clockMask = clockInterval - 1;
     for (let count = 0; groups.nextGroup(); count++) {
       const pending = this.inGroup(step);
       if (pending !== undefined) await this.#settle(pending);
+      if (waiting?.isFull === true && !(await this.deliver(waiting))) return;
       if ((count & clockMask) !== 0 && pending === undefined) continue;
       clockMask = pace.isOverdue() ? 0 : clockInterval - 1;
       await pace.restWhenDue();
       if (this.chain.isDone?.() === true) return;
     }
+    if (waiting !== undefined) await this.deliver(waiting);
   }
 
-  /** Wraps an error of user code with the key that the code was processing. */
+  /**
+   * Passes on all buffered rows, and yields to the event loop between chunks. Returns false if the following
+   * steps need no more rows.
+   */
+  protected async deliver(waiting: PendingRows): Promise<boolean> {
+    const { pace } = this.attempt;
+    for (let isEmpty = false; !isEmpty;) {
+      isEmpty = this.inGroup(() => waiting.deliver(this.#rowsAtOnce));
+      this.#rowsAtOnce = pace.rowsAfter(this.#rowsAtOnce);
+      await pace.restWhenDue();
+      if (this.chain.isDone?.() === true) return false;
+    }
+    return true;
+  }
+
+  /** Wraps an error of user code with the key or row that the code was processing. */
   protected blame(thrown: unknown): FanfoldError {
-    return this.attempt.blame(thrown, { function: "reduce", key: this.groups!.keyOfGroup() });
+    const place = this.waiting?.failed ?? { key: this.groups!.keyOfGroup() };
+    return this.attempt.blame(thrown, { function: "reduce", ...place });
   }
 
   /** Runs user code for the current key, and wraps its errors with that key. */

@@ -139,16 +139,21 @@ export class ShuffleFeed extends PartitionFeed {
     const { view } = groups;
     // Other rows cannot be skipped, because a step such as `limit` counts them.
     const sample = this.options.program.passesRows ? this.attempt.sample : undefined;
+    const waiting = this.chain.pendingObjects;
+    this.waiting = waiting;
+    const isTaken = (): boolean => waiting!.add(view);
     let clockMask = clockInterval - 1;
     for (let count = 0; groups.isInGroup || groups.nextGroup(); count++) {
-      if (!sample?.skipsNext())
+      if (waiting === undefined ? !sample?.skipsNext() : !this.inGroup(isTaken))
         this.#pushRow(push, decodeValueAt(view.bytes, view.valueStart, view.valueEnd));
       groups.advance();
+      if (waiting?.isFull === true && !(await this.deliver(waiting))) return;
       if ((count & clockMask) !== 0) continue;
       clockMask = pace.isOverdue() ? 0 : clockInterval - 1;
       if (pace.isDue()) await pace.rest();
       if (this.chain.isDone?.() === true) return;
     }
+    if (waiting !== undefined) await this.deliver(waiting);
   }
 
   #pushRow(push: (row: unknown) => void, value: unknown): void {
@@ -233,8 +238,11 @@ export class ShuffleFeed extends PartitionFeed {
   }
 
   #firstsStep(groups: GroupStream, firsts: FirstRecords): () => undefined {
-    const push = this.chain.push!;
-    const give = (row: RecordView): void => push(decodeValueAt(row.bytes, row.valueStart, row.valueEnd));
+    const { push, pendingObjects: waiting } = this.chain;
+    this.waiting = waiting;
+    const give = (row: RecordView): void => {
+      if (waiting?.add(row) !== true) push!(decodeValueAt(row.bytes, row.valueStart, row.valueEnd));
+    };
     return () => {
       if (!this.attempt.sample?.skipsNext()) firsts.choose(groups, "rows", give);
     };

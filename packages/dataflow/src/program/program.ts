@@ -26,6 +26,7 @@ import type { PartialGroups } from "../aggregate/partial-groups.js";
 import type { KeyRange } from "../calls/call-keys.js";
 import type { Flow } from "../calls/flow.js";
 import type { Observer } from "../checks/observer.js";
+import type { RecordView } from "../segment/record-view.js";
 import type { HeldRows } from "../shuffle/held-rows.js";
 import type { LimitedTarget } from "../shuffle/limited-target.js";
 import type { RecordBuffer } from "../shuffle/record-buffer.js";
@@ -158,6 +159,25 @@ export interface MapChain extends ChainParts {
   loopFor?(batch: ColumnBatch): ColumnLoop | undefined;
 }
 
+/**
+ * Rows from a shuffle that are buffered as columns. The task passes them on when the buffer is full, and at
+ * the end of its input.
+ */
+export interface PendingRows {
+  /** The number of rows that are buffered, and not yet passed on. */
+  readonly length: number;
+  readonly isFull: boolean;
+  /** The row for which user code has thrown an error; `undefined` if there was no error. */
+  readonly failed: { readonly row: unknown } | undefined;
+  /**
+   * Buffers the value of a record. Returns false if it cannot; the buffer is then empty, and the caller must
+   * pass the value to `push`.
+   */
+  add(record: RecordView): boolean;
+  /** Passes on at most `rows` buffered rows. Returns true if none is left; until then, none may be added. */
+  deliver(rows: number): boolean;
+}
+
 /** The chain of operators that receives the records of a shuffle. */
 export interface ReduceChain extends ChainParts {
   /** Takes each key with its aggregate or joined pair, or each pair that `reduce` emits. */
@@ -169,6 +189,8 @@ export interface ReduceChain extends ChainParts {
   readonly takeShared?: EmitFunction | undefined;
   /** Set for a join with a condition. It takes each left value with all right values of its key, and finds the matches. */
   readonly takeCandidates?: ((left: unknown, rights: Iterable<unknown>) => void) | undefined;
+  /** A column buffer that the task may use as a faster alternative to `push`. */
+  readonly pendingObjects?: PendingRows | undefined;
   /** Takes each key with all its values, if the shuffle has no aggregator. */
   readonly reduce?:
     | ((key: unknown, values: Iterable<unknown>, emit: EmitFunction, context: unknown) => unknown)
@@ -243,6 +265,8 @@ export interface ReduceProgram extends ProgramParts<ReduceChain> {
   readonly makesCalls?: true | undefined;
   /** Set if the stage is a phase of a merge into a table. */
   readonly merge?: StepOf<"merge"> | undefined;
+  /** Set if the stage reads rows that an earlier stage has stored. */
+  readonly isStored?: boolean | undefined;
   /** Set if the head passes each row on as it is, so that a sample may leave rows out. */
   readonly passesRows?: boolean | undefined;
   /** Set if the stage begins with the groups of an aggregation, stored or not. */

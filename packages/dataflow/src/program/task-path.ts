@@ -13,6 +13,8 @@ export interface TaskPath {
   readonly reduce: "numbers" | "undecoded" | "groups" | "nothing";
   /** Whether the sums of a combiner are finished in a kernel's table, before a reducer of another kind. */
   readonly hashesSums: boolean;
+  /** The form in which steps get the whole rows of a shuffle, as of a sort. */
+  readonly decode: "objects" | "columns";
   /** Whether generated code writes to the buffers of the exchanges, instead of calling `emit`. */
   readonly encodesDirectly: boolean;
   /** Whether numbers are aggregated as they are emitted, and not only when the buffer is sorted. */

@@ -148,7 +148,7 @@ export class StageChain {
     const { id, pipeline, stage } = this.#place;
     const [head, next] = [pipeline.steps[id]!, this.#nextOf(id)];
     const chain: ReduceChain = stage.isStored
-      ? wholeRows(next)
+      ? wholeRows(next, this.#task.path)
       : operatorOf(head).read!(head, next, this.#at(id));
     const end = (): boolean => this.#end(chain.end?.() ?? false);
     return { ...chain, end, isDone: () => chain.isDone?.() === true || this.#isFull() };

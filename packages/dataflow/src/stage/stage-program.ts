@@ -107,6 +107,7 @@ export function programOfStage(
     join: kind.join?.(head, place),
     makesCalls,
     merge: head.type === "merge" ? head : undefined,
+    isStored: stage.isStored,
     passesRows: stage.isStored ?? head.type === "repartition",
     readsGroups: kindOf(head).aggregators !== undefined,
     open: (task) => new StageChain(place, work, values, task).ofShuffle(),

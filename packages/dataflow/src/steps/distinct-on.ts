@@ -60,7 +60,7 @@ export const distinctOn: OperatorKind<StepOf<"distinctOn">> = {
   },
   read(_step, next, at) {
     const push = (row: unknown): void => next.push(unlessRefused(row));
-    return wholeRows({ push: eachAsRecord({ push }, at) });
+    return { ...wholeRows(next, at.task.path), push: eachAsRecord({ push }, at) };
   },
 };
 

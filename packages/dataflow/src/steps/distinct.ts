@@ -21,7 +21,7 @@ export const distinct: OperatorKind<StepOf<"distinct">> = {
       generate: (row, code) => write(distinctKeyCode(row, code), row, code),
     };
   },
-  read: (_step, next) => wholeRows({ push: namingRow(next.push) }),
+  read: (_step, next, at) => ({ ...wholeRows(next, at.task.path), push: namingRow(next.push) }),
 };
 
 export const identities: OperatorKind<StepOf<"identities">> = {

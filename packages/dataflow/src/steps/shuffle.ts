@@ -50,5 +50,5 @@ export const shuffle: OperatorKind<StepOf<"shuffle">> = {
       },
     };
   },
-  read: (_step, next) => wholeRows(next),
+  read: (_step, next, at) => wholeRows(next, at.task.path),
 };

@@ -5,6 +5,7 @@ import type { StepOf } from "@fanfold/planner";
 import { descendingKey } from "@fanfold/records";
 import { KeyCheck } from "../checks/key-check.js";
 import { withNumericOrder } from "../checks/numeric-order.js";
+import { DecodedRows } from "../codegen/decoded-rows.js";
 import { keyedRows } from "../codegen/keyed-rows.js";
 import { checkOfFields } from "../codegen/named-fields.js";
 import { type OperatorKind, withoutKey } from "../codegen/operator.js";
@@ -12,6 +13,7 @@ import { orderAppender, orderEncoder } from "../codegen/order-key.js";
 import type { Operator } from "../codegen/row-code.js";
 import type { FieldValues } from "../codegen/row-literal.js";
 import type { ReduceChain } from "../program/program.js";
+import type { TaskPath } from "../program/task-path.js";
 
 export const sortBy: OperatorKind<StepOf<"sortBy">> = {
   shuffle: () => ({ reduce: identity(), holds: "pairs" }),
@@ -58,12 +60,14 @@ export const orderBy: OperatorKind<StepOf<"orderBy">> = {
       exchange,
     );
   },
-  read: (_step, next) => wholeRows(next),
+  read: (_step, next, at) => wholeRows(next, at.task.path),
 };
 
 /** Reads a shuffle whose values are the rows, and whose keys mean nothing to the user. */
-export function wholeRows({ push }: Operator): ReduceChain {
-  return { push, hidesKeys: true };
+export function wholeRows(next: Operator, { decode }: TaskPath): ReduceChain {
+  const pendingObjects =
+    next.generate !== undefined && decode !== "objects" ? new DecodedRows(next) : undefined;
+  return { push: next.push, hidesKeys: true, pendingObjects };
 }
 
 export const limit: OperatorKind<StepOf<"limit">> = {

@@ -84,7 +84,7 @@ export const window: OperatorKind<StepOf<"window">> = {
   read(step, next, at) {
     const operator = windowed(step, next, at);
     return {
-      ...wholeRows(operator),
+      ...wholeRows(operator, at.task.path),
       end() {
         operator.end!();
         return false;

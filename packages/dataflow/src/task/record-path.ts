@@ -11,6 +11,8 @@ import { kernelPathOf } from "./map-path.js";
 
 export interface PathOptions {
   readonly skipBadRecords?: number | undefined;
+  /** Set if the task only samples keys. */
+  readonly sampleRecordsMax?: number | undefined;
 }
 
 export function taskPathOf(program: Program, options: PathOptions = {}): TaskPath {
@@ -29,11 +31,14 @@ export function taskPathOf(program: Program, options: PathOptions = {}): TaskPat
     inBulk &&
     isOn("kernel-map") &&
     (hasNumberTable || kernel?.kind === "pairs" || kernel?.kind === "fixedRecords");
+  const inColumns =
+    inBulk && !leavesOutRows(program, options) && isOn("generated-code", "column-loops", "decoded-columns");
   return {
     map: (mayMap ? kernel : undefined) ?? { kind: "records", isNumbered: isOn("numbered-words") },
     hasColumnLoops: !undoesEffects && isOn("generated-code", "column-loops"),
     reduce: fastest === "nothing" || (inBulk && mayReduce) ? fastest : "groups",
     hashesSums: isOn("hash-reduce"),
+    decode: inColumns ? "columns" : "objects",
     encodesDirectly: !undoesEffects && isOn("direct-encoding"),
     hasNumberTable,
     writesColumns: isOn("column-output"),
@@ -46,6 +51,12 @@ export function recordPathOf(job: AnyJob, options: PathOptions = {}): TaskPath {
   const maps = taskPathOf(programOfJob(job, "map"), options);
   const { reduce, obstacle = maps.obstacle } = taskPathOf(programOfJob(job, "reduce"), options);
   return { ...maps, reduce, obstacle };
+}
+
+/** A task that samples groups or stored rows decodes only some of them. */
+function leavesOutRows(program: Program, { sampleRecordsMax }: PathOptions): boolean {
+  if (sampleRecordsMax === undefined || program.kind === "map") return false;
+  return program.isStored === true || program.shuffle.reduce !== undefined;
 }
 
 function reducePathOf({ shuffle, outputs }: ReduceProgram): TaskPath["reduce"] {
