@@ -186,6 +186,36 @@ describe("the leader", () => {
     expect(cluster.started).toEqual({ n: ["06-01T10:00"] });
   });
 
+  it("passes on the table's refusal, and knows no schedule that was never set", async () => {
+    const cluster = await clusterWith([]);
+    cluster.user = { by: "bob", isAdmin: false };
+    await expect(cluster.set("n")).rejects.toMatchObject({ code: "NOT_OWNER" });
+    await expect(cluster.calendar("m")).rejects.toMatchObject({ code: "SCHEDULE_UNKNOWN" });
+  });
+
+  it("stops the schedule of a revoked user, but not one whose grant the cluster has never known", async () => {
+    const cluster = new Cluster("2027-06-01T00:00Z");
+    const invitation = { id: "i", role: "client", secretHash: "h", expiresMs: noon(9) } as const;
+    const grant = { id: "known", role: "client", name: "ann", invitation: "i", joinedMs: 1 } as const;
+    cluster.apply({ type: "accessChanged", atMs: 1, change: { type: "invited", invitation } });
+    cluster.apply({ type: "accessChanged", atMs: 1, change: { type: "admitted", grant } });
+    for (const name of ["known", "restored"]) {
+      cluster.user = { by: "ann", isAdmin: false, grant: name };
+      await cluster.set(name, [], { cron });
+    }
+    await passTo(cluster, noon(1));
+    cluster.apply({ type: "accessChanged", atMs: noon(1), change: { type: "revoked", ids: ["known"] } });
+    await passTo(cluster, noon(2));
+    expect(cluster.started).toEqual({ known: ["06-01T10:00"], restored: ["06-01T10:00", "06-02T10:00"] });
+  });
+
+  it("does not go back to the start of the day when a daily append becomes hourly", async () => {
+    const cluster = await clusterWith(["adds"]);
+    cluster.nowMs = at(1, 5) + 1;
+    await cluster.update("n", { cron: "0 * * * *" });
+    expect(cluster.table.schedules.get("n")!.nextMs).toBe(at(1, 6));
+  });
+
   it("refuses to change the period of a schedule, or to follow one with another", async () => {
     const cluster = await clusterWith([], { options: { period: "day" } });
     await expect(cluster.set("n", [], { options: { period: "month" } })).rejects.toThrow(

@@ -13,11 +13,14 @@ import {
   upgradeScheduleSpec,
 } from "@fanfold/scheduler";
 import { expect } from "vitest";
-import { ScheduleService, type ScheduleServiceDependencies } from "../src/schedules/schedule-service.js";
+import {
+  ScheduleService,
+  type ScheduleServiceDependencies,
+  type ScheduleUser,
+} from "../src/schedules/schedule-service.js";
 
 export const minuteMs = 60_000;
 export const hourMs = 3_600_000;
-const ann = { by: "ann", isAdmin: false };
 const splits = { type: "splits" } as const;
 
 export function specOf(
@@ -50,6 +53,8 @@ export class Cluster {
   nowMs: number;
   /** The due times of each schedule's runs, in the order of their starts. */
   readonly started: Record<string, string[]> = {};
+  /** The sender of all requests. */
+  user: ScheduleUser = { by: "ann", isAdmin: false };
   #ids = 0;
   #isDeciding = true;
   #service = this.#newLeader();
@@ -120,7 +125,7 @@ export class Cluster {
           ...(params !== undefined && { params }),
         }),
       },
-      ann,
+      this.user,
     );
   }
 
@@ -131,7 +136,7 @@ export class Cluster {
     { isConfirmed = false, key = `k${this.#ids++}` }: { isConfirmed?: boolean; key?: string } = {},
   ): Promise<ScheduleSummary> {
     const request = { type: "changeSchedule", name, action: "run", key } as const;
-    return (await this.#service.request({ ...request, backfill: { from, to, isConfirmed } }, ann))[0]!;
+    return (await this.#service.request({ ...request, backfill: { from, to, isConfirmed } }, this.user))[0]!;
   }
 
   act(
@@ -139,14 +144,14 @@ export class Cluster {
     action: "pause" | "resume" | "cancel" | "run" | "delete",
     more: { isConfirmed?: true; key?: string } = {},
   ): Promise<ScheduleSummary[]> {
-    return this.#service.request({ type: "changeSchedule", name, action, ...more }, ann);
+    return this.#service.request({ type: "changeSchedule", name, action, ...more }, this.user);
   }
 
   update(
     name: string,
     changes: { cron?: string; timeZone?: string; after?: string; policy?: RunPolicy },
   ): Promise<ScheduleSummary[]> {
-    return this.#service.request({ type: "updateSchedule", name, ...changes }, ann);
+    return this.#service.request({ type: "updateSchedule", name, ...changes }, this.user);
   }
 
   /** Ends the leader's term while the log has not decided a change. */
