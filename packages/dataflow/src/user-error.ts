@@ -8,6 +8,7 @@ import {
   FanfoldError,
   isByteArray,
   isDateObject,
+  isTemporal,
   isTransientError,
   missingModuleAdvice,
   recordPlace,
@@ -136,7 +137,7 @@ function print(key: unknown): string {
   if (typeof key === "string")
     return JSON.stringify(key.length > printedMax ? key.slice(0, printedMax) : key);
   if (typeof key === "bigint") return `${key}n`;
-  if (key instanceof Decimal) return String(key);
+  if (key instanceof Decimal || isTemporal(key)) return String(key);
   if (isDateObject(key)) return Number.isNaN(key.getTime()) ? "Invalid Date" : key.toISOString();
   if (isByteArray(key)) return `bytes ${Buffer.from(key.subarray(0, 32)).toString("hex")}`;
   if (Array.isArray(key)) return `[${key.slice(0, 10).map(print).join(", ")}]`;

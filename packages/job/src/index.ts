@@ -429,55 +429,7 @@ export {
 export { serveStoredBundles } from "./upgrade-bundles.js";
 export { skippedFor } from "./upgrade-sinks.js";
 export { type StoredWarning, warningOf } from "./upgrade-warnings.js";
-export { hasFields, hasToJson, isBuiltInValue } from "./values/built-in-values.js";
-export { copyOf, fieldsBesideElements } from "./values/copy-of.js";
-export { Decimal, hasDecimal } from "./values/decimal.js";
-export { inSmallerUnit, msOfDuration } from "./values/duration.js";
-export {
-  hasMoreThanFields,
-  instanceCopy,
-  instanceOrigin,
-  instancePartsOf,
-  isInstanceCopy,
-  isLiteral,
-} from "./values/instance-copy.js";
-export { warningOfRevealed } from "./values/json-edits.js";
-export { areAlike, snapshotOf } from "./values/json-merge.js";
-export {
-  type InstanceParts,
-  isDroppedWith,
-  isMasked,
-  type JsonNote,
-  type JsonNotes,
-  noteAfter,
-  plainAdvice,
-  staleNote,
-} from "./values/json-notes.js";
-export type { Emit, Key } from "./values/key.js";
-export { KeyMap } from "./values/key-map.js";
-export {
-  compareKeys,
-  identityOf,
-  isMissing,
-  isNumeric,
-  type KeyType,
-  keyTypeOf,
-} from "./values/key-order.js";
-export { literal, literalKey, valueOfLiteral } from "./values/literal.js";
-export { isRawJson, rawJson } from "./values/raw-json.js";
-export {
-  builtInNameOf,
-  isByteArray,
-  isDateObject,
-  isErrorObject,
-  isMapObject,
-  isOfBuiltIn,
-  isPromiseObject,
-  isRootPrototype,
-  isSetObject,
-} from "./values/realms.js";
-export { hashOf, hashOfText, mixBits, wholeHasher } from "./values/value-hash.js";
-export { visibleText } from "./values/visible-text.js";
+export * from "./values/exports.js";
 export { adviceCodes, doubtCodes, type WarningCode } from "./warning-codes.js";
 export {
   textsOf,

@@ -45,6 +45,7 @@ export {
   fieldsCopiedBy,
   fieldsOfAggregators,
   fieldsReadBy,
+  fieldsReturnedBy,
   onlyReadsFields,
 } from "./source/function-fields.js";
 export {

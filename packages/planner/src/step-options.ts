@@ -45,6 +45,8 @@ export interface Distance {
    * bigints.
    */
   readonly isTime: boolean;
+  /** Set if `amount` counts calendar days instead. */
+  readonly isDays?: true;
 }
 
 /** @throws {StepMistake} if the arguments are invalid */
@@ -59,6 +61,6 @@ export function distanceOf(option: string, value: unknown): Distance {
 
 /** Converts a duration to the unit of an exact time, such as microseconds for `timestamp_us`. */
 export function inUnitOf(type: string, distance: Distance): Distance {
-  if (!distance.isTime || !isExactTime(type)) return distance;
+  if (!distance.isTime || distance.isDays || !isExactTime(type)) return distance;
   return { ...distance, amount: inSmallerUnit(distance.amount, unitsPerMs(type)), isTime: false };
 }

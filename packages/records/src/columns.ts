@@ -1,5 +1,5 @@
 /** Records as columns. A reader decodes each distinct value once, and a row is made only when a step needs it. */
-import { generated, literalCode } from "@fanfold/job";
+import { dayAt, generated, literalCode, timeAt } from "@fanfold/job";
 import { Utf8Texts } from "./codec/utf8-texts.js";
 
 export interface Column {
@@ -8,10 +8,10 @@ export interface Column {
   /** The index in `values` of each row's value. An index just past the end means a missing value. If absent, row `i` has value `i`. */
   readonly indices?: Int32Array | undefined;
   /**
-   * The type of the values. `scalars`: primitives. `times`: milliseconds, from which each row gets its own
-   * `Date`. `texts`: strings kept as bytes, in an `Utf8Texts`. `any`: values that may be objects.
+   * The type of the values. `scalars`: primitives. `times`: results of `columnTimeOf`, from which each row gets its own
+   * `Date`. `days`: the same for `dayAt`. `texts`: strings kept as bytes, in an `Utf8Texts`. `any`: values that may be objects.
    */
-  readonly holds: "scalars" | "times" | "texts" | "any";
+  readonly holds: "scalars" | "times" | "days" | "texts" | "any";
   /** Whether a missing value is read as `null` instead of `undefined`. */
   readonly hasNulls?: boolean;
   /**
@@ -62,13 +62,23 @@ export function columnsCode({ columns }: ColumnBatch): {
   return { head: variables.join("\n"), cells, places };
 }
 
+/** Whether a column's numbers stand for dates. */
+export function holdsDates(holds: Column["holds"] | undefined): holds is "times" | "days" {
+  return holds === "times" || holds === "days";
+}
+
+/** The variables that the code of `valueCode` needs. */
+export const valueMakers: Readonly<Record<string, unknown>> = { dayAt, timeAt };
+
 /** Returns the code that reads a value, given the code of a column's `values` and of the index. */
 export function valueCode(
   { holds, hasNulls }: Pick<Column, "holds" | "hasNulls">,
   { values, index }: { readonly values: string; readonly index: string },
 ): string {
   const stored = holds === "texts" ? `${values}.at(${index})` : `${values}[${index}]`;
-  const value = holds === "times" ? `(${stored} === undefined ? undefined : new Date(${stored}))` : stored;
+  const value = holdsDates(holds)
+    ? `(${stored} === undefined ? undefined : ${holds === "days" ? "dayAt" : "timeAt"}(${stored}))`
+    : stored;
   return hasNulls === true ? `(${value} ?? null)` : value;
 }
 
@@ -89,7 +99,7 @@ export function rowReader(batch: ColumnBatch, isTuple = false): RowReader {
     const row = isTuple ? `[${cells.join()}]` : literalCode(columns.map(({ name }, n) => [name, cells[n]!]));
     last = {
       layout,
-      make: generated<ReaderMaker>(`return (columns) => { ${head} return (i) => (${row}); };`),
+      make: generated<ReaderMaker>(`return (columns) => { ${head} return (i) => (${row}); };`, valueMakers),
     };
   }
   if (last.make !== undefined) return last.make(columns);
@@ -121,5 +131,5 @@ export function valueAt(column: Column, row: number): unknown {
   const value = storedAt(column, row);
   const { holds, hasNulls } = column;
   if (value === undefined) return hasNulls === true ? null : undefined;
-  return holds === "times" ? new Date(value as number) : value;
+  return holds === "times" ? timeAt(value as number) : holds === "days" ? dayAt(value as number) : value;
 }

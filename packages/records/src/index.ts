@@ -48,7 +48,10 @@ export {
   statesMark,
   valueArray,
   valueAscii,
+  valueDate,
+  valueDay,
   valueDouble,
+  valueFineTime,
   valueInstance,
   valueNull,
   valueObject,
@@ -62,6 +65,7 @@ export {
   type Column,
   type ColumnBatch,
   columnsCode,
+  holdsDates,
   layoutOf,
   type RowReader,
   rowReader,
@@ -69,6 +73,7 @@ export {
   storedAt,
   valueAt,
   valueCode,
+  valueMakers,
 } from "./columns.js";
 export { descriptor } from "./descriptor.js";
 export { type Disk, type DiskUse, diskFullError, diskOf, isDiskFull } from "./full-disk.js";

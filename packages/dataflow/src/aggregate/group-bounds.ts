@@ -2,7 +2,7 @@
  * Drops a row before it is encoded, if its group has had enough rows that come earlier in the order. It holds only the
  * ranks of those rows, and passes the rows of groups for which it has no room.
  */
-import { copyOf, isByteArray, isDateObject, isMissing } from "@fanfold/job";
+import { columnTimeOf, copyOf, isByteArray, isDateObject, isMissing } from "@fanfold/job";
 import { KeyTable } from "@fanfold/records";
 import type { Ranks, RecordOrder } from "./first-records.js";
 
@@ -55,12 +55,13 @@ export class GroupBounds {
     return true;
   }
 
-  /** Returns false if a rank has both dates and other values. */
+  /** Returns false if a rank has both dates and other values, or a time that no double holds. */
   #load(ranks: Ranks): boolean {
     for (let n = 0; n < ranks.length; n++) {
       const rank = ranks[n];
       const isDate = isDateObject(rank);
-      this.#own[n] = isDate ? rank.getTime() : rank;
+      this.#own[n] = isDate ? columnTimeOf(rank) : rank;
+      if (isDate && Number.isNaN(this.#own[n])) return false;
       if (isMissing(rank)) continue;
       this.#areDates[n] ??= isDate;
       if (this.#areDates[n] !== isDate) return false;

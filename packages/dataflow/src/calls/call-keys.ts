@@ -104,11 +104,11 @@ export function digestOfCode({ run, policy }: StepOf<"mapAsync">, params: unknow
 
 /**
  * Returns the bytes or text to hash for a side value. A value that is created in `plan` need not be plain
- * data, so it may be printed instead of encoded.
+ * data, so it may be printed instead of encoded. Stored digests count only the milliseconds of times.
  */
 function bytesOf(value: unknown): Uint8Array | string {
   try {
-    return encodeForHash(value);
+    return encodeForHash(value, { cutsTimes: true });
   } catch {
     const options = { depth: null, maxArrayLength: null, maxStringLength: null, showsUnits: true };
     return inspect(value, options);

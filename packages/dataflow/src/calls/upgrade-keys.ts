@@ -1,8 +1,8 @@
 /** The keys under which earlier releases stored the results of calls. Never change these hashes: users would pay for the calls again. */
 import { instancePartsOf } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
-import { decodeValue, encodeForHash, valueInstance } from "@fanfold/records";
-import { type CodeDigest, digestOf } from "./call-keys.js";
+import { decodeValue, encodeForHash, valueDate, valueFineTime, valueInstance } from "@fanfold/records";
+import { type CodeDigest, digestOf, digestOfKey } from "./call-keys.js";
 import type { Entry } from "./journal-format.js";
 import type { KeyedResults } from "./keyed-results.js";
 
@@ -25,12 +25,22 @@ export function earlierKeyOf({ run, policy }: StepOf<"mapAsync">, bytes: Uint8Ar
   return hasHiddenState || readsMore ? undefined : digestOf(encodeForHash(fields));
 }
 
+/** Returns the key of a row with finer digits in 0.10.0 and before, whose readers cut times to milliseconds. */
+function cutKeyOf({ name, policy }: StepOf<"mapAsync">, bytes: Uint8Array): string | undefined {
+  if (policy.version === undefined || !(bytes.includes(valueDate) || bytes.includes(valueFineTime)))
+    return undefined;
+  const row = decodeValue(bytes);
+  const cut = Buffer.from(encodeForHash(row, { cutsTimes: true }));
+  if (cut.equals(encodeForHash(row))) return undefined;
+  return policy.key === undefined ? digestOf(cut) : digestOfKey(policy.key(decodeValue(cut)), name);
+}
+
 /** Returns the result that an earlier release has stored for a row. The caller stores it again under the present key. */
 export function earlierResultOf(
   step: StepOf<"mapAsync">,
   bytes: Uint8Array,
   results: KeyedResults | undefined,
 ): Entry | undefined {
-  const key = results && earlierKeyOf(step, bytes);
+  const key = results && (cutKeyOf(step, bytes) ?? earlierKeyOf(step, bytes));
   return key === undefined ? undefined : results!.find(key);
 }

@@ -1,5 +1,5 @@
 /** Notices `===` on objects in fields whose types the plan does not know, by the values of the rows. */
-import { Decimal, hashOf, isDateObject, isMissing, warnJob } from "@fanfold/job";
+import { Decimal, hashOf, isDateObject, isMissing, isTemporal, warnJob } from "@fanfold/job";
 import { comparedFields, type PipelineSteps, type Trap, warningWithLine } from "@fanfold/planner";
 
 /** A task looks at so many rows. */
@@ -47,6 +47,7 @@ export function dataOf(row: unknown, field: string): unknown {
 function areConfused(values: readonly unknown[]): boolean {
   const [a, b] = values;
   if (a === b) return false;
-  if (values.every((value) => isDateObject(value) || value instanceof Decimal)) return true;
+  if (values.every((value) => isDateObject(value) || value instanceof Decimal || isTemporal(value)))
+    return true;
   return values.length === 1 || (Array.isArray(a) === Array.isArray(b) && hashOf(a, 0) === hashOf(b, 0));
 }

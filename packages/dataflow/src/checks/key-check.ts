@@ -2,7 +2,7 @@
  * Records the types of a step's keys, so that a mix of types can be reported. For example, `1`, `1n` and
  * `"1"` neither match nor sort together.
  */
-import { type KeyType, keyTypeOf, type Observation } from "@fanfold/job";
+import { type KeyType, keyTypeOf, type Observation, type TimeKind, timeKindOf } from "@fanfold/job";
 import { decodeKeyAt, tagBigint, tagTuple } from "@fanfold/records";
 import type { Observer } from "./observer.js";
 
@@ -12,7 +12,7 @@ type Use = Extract<Observation, { type: "keys" }>["use"];
  * The key types that were seen. Index 0 is for the whole key, and index `i + 1` for element `i` of a tuple.
  * `long` means a bigint that is too large for a number.
  */
-type KeyTypes = readonly ReadonlySet<KeyType | "long">[];
+type KeyTypes = readonly ReadonlySet<KeyType | TimeKind | "long">[];
 
 /** The number of leading tuple elements whose types are checked. */
 const positionsMax = 8;
@@ -28,15 +28,18 @@ export class KeyCheck {
    * The key types that were seen, indexed as in `KeyTypes`. `#last` caches the most recent type at each
    * index.
    */
-  readonly #types: Set<KeyType | "long">[] = [];
+  readonly #types: Set<KeyType | TimeKind | "long">[] = [];
   readonly #last: string[] = [];
   /** The type tag of the last key on each side of a join. */
   readonly #lastTags = [-1, -1];
   /** The number of tuples and bigints on each side that followed a key with the same tag. */
   readonly #repeatedTags = [0, 0];
   #hasNullMatches = false;
+  /** Times of all kinds sort together. */
+  readonly #use: Use;
 
   constructor(observer: Observer, step: string, use: Use) {
+    this.#use = use;
     observer.atEnd(() => {
       this.#types.forEach((types, index) => {
         for (const keyType of types) observer.add({ type: "keys", step, use, position: index - 1, keyType });
@@ -56,7 +59,7 @@ export class KeyCheck {
     const index = position + 1;
     if (isOfType(part, this.#last[index])) return;
     const isLong = typeof part === "bigint" && !Number.isSafeInteger(Number(part));
-    const type = isLong ? "long" : keyTypeOf(part);
+    const type = isLong ? "long" : ((this.#use === "sort" ? undefined : timeKindOf(part)) ?? keyTypeOf(part));
     if (type === undefined || type === this.#last[index]) return;
     // Do not cache the type `bigint`, because `typeof` cannot tell whether the next bigint is too large for a
     // number.

@@ -4,7 +4,7 @@
  * writer processes each dictionary entry only once.
  */
 
-import { notePath } from "@fanfold/job";
+import { copyOfDate, notePath } from "@fanfold/job";
 import { type Column, type ColumnBatch, rowsOf } from "@fanfold/records";
 import type { RowOutput } from "../program/program.js";
 import type { Cell, Operator } from "./row-code.js";
@@ -28,7 +28,7 @@ export function columnOutput({ write, writeColumns }: RowOutput): Operator {
       // Write the row by itself if it holds an object that user code has, and could modify before the batch is written.
       const obstacles = cells.map(([, { source }], n) => {
         const value = values[n]!;
-        const copyDate = `${code.bind(isBareDate)}(${value}) && (${value} = new Date(${value}.getTime()))`;
+        const copyDate = `${code.bind(isBareDate)}(${value}) && (${value} = ${code.bind(copyOfDate)}(${value}))`;
         return source === undefined
           ? `(typeof ${value} === "object" && ${value} !== null && !(${copyDate}))`
           : (source.unless ?? "false");

@@ -1,7 +1,7 @@
 /** The key by which `distinct` shuffles a row. */
 
 import * as crypto from "node:crypto";
-import { distinctIdentityOf, isDateObject, isMissing } from "@fanfold/job";
+import { distinctIdentityOf, finerNanosOf, isDateObject, isMissing } from "@fanfold/job";
 import {
   copyWords,
   isAsciiText,
@@ -115,7 +115,8 @@ class RowIdentity {
     if (typeof value === "string")
       this.#endField(this.#putString(this.#beginString(heads, value.length), value));
     else if (typeof value === "number") this.#addNumber(this.#beginField(heads, heads.number, 0), value);
-    else if (isDateObject(value)) this.#addNumber(this.#beginField(heads, heads.date, 0), value.getTime());
+    else if (isDateObject(value) && finerNanosOf(value) === 0)
+      this.#addNumber(this.#beginField(heads, heads.date, 0), value.getTime());
     else if (typeof value === "object")
       this.#addOther(heads, "", (distinctIdentityOf([value]) as string).slice(2, -1));
     else this.#addOther(heads, `${typeof value}:`, `${String(value)};`);

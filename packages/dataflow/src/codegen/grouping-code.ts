@@ -1,9 +1,9 @@
 /** Generates the code that adds a row to its group, without creating an object for the row or its key. */
-import type { AggregatorPart } from "@fanfold/job";
+import { type AggregatorPart, isDayObject } from "@fanfold/job";
 import { type PartialGroups, takenCode } from "../aggregate/partial-groups.js";
 import { memoCode } from "./dictionary-memo.js";
 import { EncodingCode } from "./encoding-code.js";
-import { type Cell, type Code, isNullCode, type RowCode, textsOf } from "./row-code.js";
+import { type Cell, type Code, type RowCode, textsOf } from "./row-code.js";
 
 export interface GroupedRow {
   readonly row: RowCode;
@@ -11,7 +11,7 @@ export interface GroupedRow {
   readonly cells: readonly Cell[];
   readonly key: string;
   readonly parts: readonly AggregatorPart[];
-  /** Set if the aggregator has extra parts, which count for each key field how often it is `null`. */
+  /** Set if the aggregator has extra parts, which count for each key field how often it is `null` or a day. */
   readonly hasMissingKeys: boolean;
   /** Set if the table's field check expects the list of the aggregators' inputs instead of the row. */
   readonly isProjected: boolean;
@@ -33,7 +33,9 @@ export function addCode(groups: PartialGroups, given: GroupedRow, code: Code): v
       code.line(`if (${slot} >= 0) { ${table}.findGroups(); ${slots}[${slot}] = ${own} + 1; }`);
     });
   }
-  const nulls = (hasMissingKeys ? cells : []).map((cell) => code.compute(`${isNullCode(cell)} ? 1 : 0`));
+  const nulls = (hasMissingKeys ? cells : []).map((cell) =>
+    code.compute(`${isNullOrDayCode(cell, code)} ? 1 : 0`),
+  );
   const put = (part: number, value: string): void =>
     code.line(groups.putCode(part, place, value, (each) => code.bind(each)));
   const values = parts.map((part, index) => {
@@ -48,6 +50,21 @@ export function addCode(groups: PartialGroups, given: GroupedRow, code: Code): v
   const check = code.bind(groups.fields);
   if (isProjected) code.line(`if (${check}.isOpen) ${check}.see([${values.join()}]);`);
   code.line(`${table}.directPairs += 1;`);
+}
+
+/** Whether a value is one of those that its key does not give back: `null`, unlike `undefined`, and a day, unlike a plain `Date`. */
+export function isNullOrDay(value: unknown): boolean {
+  return value === null || isDayObject(value);
+}
+
+/** The code makes no string or date of a column's value. */
+function isNullOrDayCode({ code: value, isScalar, source }: Cell, code: Code): string {
+  const general = isScalar ? `${value} === null` : `${code.bind(isNullOrDay)}(${value})`;
+  if (source === undefined) return general;
+  const { values, index, kind, unless = "false" } = source;
+  if (kind.holds === "texts") return kind.hasNulls === true ? `${index} >= ${values}.length` : "false";
+  if (kind.holds !== "days") return general;
+  return `(${unless} ? ${general} : ${kind.hasNulls === true} || ${values}[${index}] !== undefined)`;
 }
 
 function stageCode(groups: PartialGroups, { cells, key }: GroupedRow, place: string, code: Code): void {

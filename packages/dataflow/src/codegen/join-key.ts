@@ -1,9 +1,11 @@
 /** The key of a row on one side of `joinOn`. */
+
 import type { StepOf } from "@fanfold/planner";
 import type { FieldCheck } from "../checks/field-check.js";
 import { memoCode } from "./dictionary-memo.js";
 import { checkKeyField, checkOfFields } from "./named-fields.js";
 import type { RunningPlace } from "./operator.js";
+import { inOneOrder } from "./order-key.js";
 import { type Cell, type Code, type RowCode, textsOf } from "./row-code.js";
 import { type FieldValues, flatRow, getterOf } from "./row-literal.js";
 
@@ -97,7 +99,8 @@ export interface KeyCode {
 
 /** Returns the value of a field as a part of a key; `undefined` if it is missing. */
 export function keyPart(value: unknown, step: string, field: string): unknown {
-  if (typeof value === "object") return value === null ? undefined : checkKeyField(value, step, field);
+  if (typeof value === "object")
+    return value === null ? undefined : checkKeyField(inOneOrder(value), step, field);
   return typeof value === "bigint" ? narrowed(value) : value;
 }
 

@@ -1,4 +1,4 @@
-import { FanfoldError, isDateObject } from "@fanfold/job";
+import { FanfoldError, isDateObject, timeKindOf } from "@fanfold/job";
 import { KeyEncoder } from "@fanfold/records";
 import { FieldCheck, type Probe } from "../checks/field-check.js";
 import { isNamedInUnion } from "../checks/optional-fields.js";
@@ -27,7 +27,7 @@ const encoder = new KeyEncoder();
 /** Returns the value of a field that a step uses as a key. @throws `KEY_UNSUPPORTED` with the names of the step and the field */
 export function checkKeyField<T>(value: T, step: string, field: string): T {
   if (typeof value !== "object" || value === null) return value;
-  if (isDateObject(value) && !Number.isNaN(value.getTime())) return value;
+  if (isDateObject(value) ? !Number.isNaN(value.getTime()) : timeKindOf(value)) return value;
   try {
     encoder.encode(value);
     return value;

@@ -1,5 +1,5 @@
 /** Keeps the sort keys of held rows as columns of doubles, if each field has only numbers or only dates, or is missing. */
-import { isMissing, setField } from "@fanfold/job";
+import { columnTimeOf, isDatePrototype, isMissing, setField, timeAt } from "@fanfold/job";
 import type { LateKeys } from "../shuffle/held-rows.js";
 import { numberOrder } from "../shuffle/number-order.js";
 import type { RowOrder } from "./order-key.js";
@@ -51,7 +51,7 @@ export class NumberKeys implements LateKeys {
         column.kinds |= kind;
         hasNewKind = true;
       }
-      const number = kind === hasDates ? (value as Date).getTime() : (value as number);
+      const number = kind === hasDates ? columnTimeOf(value as Date) : (value as number);
       if (kind !== hasMissing && !(Math.abs(number) <= Number.MAX_SAFE_INTEGER)) return false;
       if (index === column.values.length) column.values = doubled(column.values);
       // Adding zero turns -0 into 0.
@@ -66,7 +66,7 @@ export class NumberKeys implements LateKeys {
     const row = {};
     for (const { name, sign, missing, values, kinds } of this.#columns) {
       const number = sign * values[index]!;
-      setField(row, name, values[index] === missing ? null : kinds & hasDates ? new Date(number) : number);
+      setField(row, name, values[index] === missing ? null : kinds & hasDates ? timeAt(number) : number);
     }
     return this.#keyOf(row);
   }
@@ -77,7 +77,7 @@ export class NumberKeys implements LateKeys {
 }
 
 function kindOf(value: unknown): number {
-  return isMissing(value) ? hasMissing : Object.getPrototypeOf(value) === Date.prototype ? hasDates : 0;
+  return isMissing(value) ? hasMissing : isDatePrototype(Object.getPrototypeOf(value)) ? hasDates : 0;
 }
 
 function doubled(values: Float64Array): Float64Array {

@@ -1,5 +1,5 @@
 /** Turns the values of some fields into parts of a key, whose bytes sort as `orderBy` promises. */
-import { compareKeys, Decimal, isDateObject, isMissing, type Key } from "@fanfold/job";
+import { asDate, compareKeys, Decimal, finerNanosOf, isDateObject, isMissing, type Key } from "@fanfold/job";
 import {
   descendingKey,
   descendingNumbers,
@@ -34,7 +34,7 @@ export function orderAppender(
   const reversers = descending.map((isDescending) => (isDescending ? descendingNumbers() : undefined));
   return (key, row) => {
     for (let i = 0; i < getters.length; i++) {
-      const value = getters[i]!(row);
+      const value = inOneOrder(getters[i]!(row));
       // Begin with a flag that puts missing values last, since `false` sorts before `true`.
       key.push(isMissing(value));
       if (isMissing(value)) continue;
@@ -52,6 +52,13 @@ export function orderAppender(
       else key.push(...partsOf(value));
     }
   };
+}
+
+/** Converts the Temporal times in a key to `Date`s. Times of all kinds and zones then sort and match by their instant. */
+export function inOneOrder(key: unknown): unknown {
+  if (typeof key !== "object" || key === null) return key;
+  if (!Array.isArray(key)) return asDate(key) ?? key;
+  return key.some((part) => typeof part === "object") ? key.map(inOneOrder) : key;
 }
 
 /** The most bytes that `orderEncoder` writes for a number. */
@@ -101,7 +108,8 @@ function putOrderPart(
   if (typeof value === "number" && Math.abs(value) <= Number.MAX_SAFE_INTEGER)
     return isDescending ? writeDescendingNumber(bytes, at, value) : writeNumber(bytes, at, value);
   if (typeof value === "string") return isDescending ? -1 : putKeyPart(bytes, at, value, true, limit);
-  if (!isDateObject(value) || Number.isNaN(value.getTime())) return -1;
+  if (!isDateObject(value) || Number.isNaN(value.getTime()) || (isDescending && finerNanosOf(value) > 0))
+    return -1;
   return isDescending ? writeDescendingNumber(bytes, at, value) : putKeyPart(bytes, at, value, true, limit);
 }
 

@@ -4,9 +4,24 @@
  * fields that it reads, which lets V8 inline it and allocate nothing.
  */
 
-import { fieldCode, generated, isSwitchedOff, literalCode, notePath } from "@fanfold/job";
+import {
+  columnTimeOf,
+  fieldCode,
+  finerNanosOf,
+  generated,
+  isSwitchedOff,
+  literalCode,
+  notePath,
+} from "@fanfold/job";
 import { type Fields, fieldsReadBy } from "@fanfold/planner";
-import { type Column, type ColumnBatch, columnsCode, layoutOf, valueCode } from "@fanfold/records";
+import {
+  type Column,
+  type ColumnBatch,
+  columnsCode,
+  layoutOf,
+  valueCode,
+  valueMakers,
+} from "@fanfold/records";
 import type { Demand } from "../calls/flow.js";
 import type { EmitFunction } from "../program/emitter.js";
 import type { ColumnLoop } from "../program/program.js";
@@ -62,13 +77,6 @@ export function textsOf({ source }: Cell): Cell["source"] {
   return source?.kind.holds === "texts" ? source : undefined;
 }
 
-/** Returns the code that tests whether a field is `null`, without creating its string. */
-export function isNullCode(cell: Cell): string {
-  const texts = textsOf(cell);
-  if (texts === undefined) return `${cell.code} === null`;
-  return texts.kind.hasNulls === true ? `${texts.index} >= ${texts.values}.length` : "false";
-}
-
 /** A row in generated code: a variable, an expression for each of its fields, or a key and a value. */
 export class RowCode {
   variable: string | undefined;
@@ -108,7 +116,7 @@ export class RowCode {
 
 export class Code {
   readonly #lines: string[] = [];
-  readonly #values: Record<string, unknown> = {};
+  readonly #values: Record<string, unknown> = { ...valueMakers };
   /** Set for a loop over columns: the lines of code that run after the last row of a batch. */
   batchEnd: string[] | undefined;
   #names = 0;
@@ -259,7 +267,7 @@ export function cellOf(
   const isIntact =
     holds === "any"
       ? `typeof ${made} !== "object"`
-      : `${code.bind(isBareDate)}(${made}) && ${made}.getTime() === ${place.values}[${place.index}]`;
+      : `${code.bind(isBareDate)}(${made}) && ${code.bind(columnTimeOf)}(${made}) === ${place.values}[${place.index}]`;
   return {
     ...cell,
     ...(source && {
@@ -274,7 +282,7 @@ export function isBareDate(value: object): value is Date {
   return (
     date.constructor === Date &&
     date.toJSON === prototype.toJSON &&
-    date.toISOString === prototype.toISOString
+    (date.toISOString === prototype.toISOString || finerNanosOf(date) > 0)
   );
 }
 

@@ -3,7 +3,20 @@
  * Such a row needs no key, and its other fields are never made. A row for which that is not certain takes the
  * usual way, which also reports invalid values and mixed types.
  */
-import { compareKeys, isDateObject, isMissing, isNumeric, type Key, keyTypeOf, notePath } from "@fanfold/job";
+
+import {
+  asDate,
+  columnTimeOf,
+  compareKeys,
+  copyOfDate,
+  isDateObject,
+  isMissing,
+  isNumeric,
+  type Key,
+  keyTypeOf,
+  notePath,
+} from "@fanfold/job";
+import { holdsDates } from "@fanfold/records";
 import type { LimitedTarget } from "../shuffle/limited-target.js";
 import type { RowOrder } from "./order-key.js";
 import { type Cell, type Code, type RowCode, textsOf } from "./row-code.js";
@@ -21,7 +34,7 @@ export function topRows(
     getters.map((get, n) => {
       const value = get(row as FieldValues);
       types[n] = typeOf(value) ?? types[n];
-      return isDateObject(value) ? new Date(value) : value;
+      return isDateObject(value) ? copyOfDate(value) : value;
     });
   return (row, code, keep) => {
     notePath("top-bound");
@@ -40,8 +53,9 @@ function orderCode(cell: Cell, last: string, sign: number, code: Code): string {
   const times = timesOf(cell);
   if (times === undefined) return general;
   const time = `${times.values}[${times.index}]`;
-  const isStored = `!(${times.unless}) && ${time} > -Infinity && ${last} instanceof Date`;
-  return `(${isStored} ? ${sign} * (${time} - ${last}.getTime()) : ${general})`;
+  const lastTime = `${code.bind(columnTimeOf)}(${last})`;
+  const isStored = `!(${times.unless}) && ${time} > -Infinity && ${last} instanceof Date && ${lastTime} > -Infinity`;
+  return `(${isStored} ? ${sign} * (${time} - ${lastTime}) : ${general})`;
 }
 
 /** Returns the code that tests whether a field is missing or has this type. It makes no string or date. */
@@ -55,7 +69,7 @@ function isSeenCode(cell: Cell, type: string, code: Code): string {
 }
 
 function timesOf({ source }: Cell): Cell["source"] {
-  return source?.kind.holds === "times" && source.unless !== undefined ? source : undefined;
+  return holdsDates(source?.kind.holds) && source?.unless !== undefined ? source : undefined;
 }
 
 /** Returns 1 if a value sorts after `last`, 0 if it is equal, and otherwise -1, also if that is not certain. */
@@ -78,6 +92,6 @@ function hasType(value: unknown, type: unknown): boolean {
 function typeOf(value: unknown): string | undefined {
   if (isNumeric(value)) return "number";
   const type = keyTypeOf(value);
-  if (type === "Date") return Number.isNaN((value as Date).getTime()) ? undefined : type;
+  if (type === "Date") return Number.isNaN(asDate(value)!.getTime()) ? undefined : type;
   return type === "string" || type === "boolean" || type === "Decimal" ? type : undefined;
 }

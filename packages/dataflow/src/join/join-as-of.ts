@@ -7,7 +7,7 @@ import { isInInputOrder, type StepOf } from "@fanfold/planner";
 import { KeyCheck } from "../checks/key-check.js";
 import { checkOfFields } from "../codegen/named-fields.js";
 import type { OperatorKind, RunningPlace } from "../codegen/operator.js";
-import { orderAppender } from "../codegen/order-key.js";
+import { inOneOrder, orderAppender } from "../codegen/order-key.js";
 import { allFieldsOf, type PackedRow, packerOf, sideOf, unpackerOf } from "../codegen/packed-rows.js";
 import {
   copied,
@@ -68,7 +68,7 @@ export const joinAsOf: OperatorKind<StepOf<"joinAsOf">> = {
     const see = (row: FieldValues, place: unknown): void => {
       for (let i = 0; i <= groups.length; i++) {
         const part = i < groups.length ? groups[i]!(row) : place;
-        keys.seePart(typeof part === "bigint" ? 0 : part, groups.length === 0 ? -1 : i);
+        keys.seePart(typeof part === "bigint" ? 0 : inOneOrder(part), groups.length === 0 ? -1 : i);
       }
     };
     let last: FieldValues | undefined;

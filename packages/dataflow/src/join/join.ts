@@ -4,6 +4,7 @@ import { contextAt, type OperatorKind, type Place, pairsTo } from "../codegen/op
 import type { JoinSpec } from "../program/program.js";
 import { copiesMatches, copyingDecoded } from "../sharing/copied-matches.js";
 import { sharedAmong } from "../sharing/shared-rows.js";
+import { restoringDays } from "../steps/day-keys.js";
 import { settled } from "../steps/map.js";
 import { shuffleOfAggregator } from "../steps/reduce.js";
 
@@ -15,14 +16,14 @@ export const join: OperatorKind<StepOf<"join">> = {
   }),
   shuffle: (_step, _at, exchange) => (exchange === undefined ? {} : { reduce: identity() }),
   read(_step, next, { id, pipeline, stage, mayBeModified }) {
-    const take = pairsTo(next);
+    const take = restoringDays(pipeline, id, pairsTo(next));
     if (!copiesMatches(mayBeModified)) return { take };
     const shared = sharedAmong("matches", pipeline.steps[id]!.isPlain);
     // The result of a fold comes from the user's functions.
     const pushCopy = stage.folds?.length
       ? (row: unknown) => shared.pass(row, next.push)
       : copyingDecoded(next.push);
-    return { take, takeShared: (key, pair) => pushCopy([key, pair]) };
+    return { take, takeShared: restoringDays(pipeline, id, (key, pair) => pushCopy([key, pair])) };
   },
 };
 

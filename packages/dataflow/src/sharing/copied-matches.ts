@@ -2,7 +2,15 @@
  * Gives each match of a join its own objects. Decoded values are trees without hidden parts, and no function has seen
  * them, so they can be copied without the checks of `SharedRows`.
  */
-import { Decimal, fieldsBesideElements, isDateObject, isLiteral, isSwitchedOff } from "@fanfold/job";
+import {
+  copyOfDate,
+  Decimal,
+  fieldsBesideElements,
+  isDateObject,
+  isLiteral,
+  isSwitchedOff,
+  isTemporal,
+} from "@fanfold/job";
 import { isObject } from "./object-parts.js";
 import { matchParts, sharedAmong } from "./shared-rows.js";
 
@@ -45,7 +53,7 @@ function isLikeDecoded(values: object, isPlain: boolean): boolean {
   const objects = new Set([values]);
   let count = 0;
   for (const each of objects) {
-    if (ArrayBuffer.isView(each) || each instanceof Decimal) continue;
+    if (ArrayBuffer.isView(each) || each instanceof Decimal || isTemporal(each)) continue;
     count += Array.isArray(each) ? each.length : 1;
     if (count >= matchParts || Object.isFrozen(each)) return false;
     const isContainer = each.constructor === Array || each.constructor === Date;
@@ -77,8 +85,8 @@ function copyOf(value: object): object {
     for (const name in copy) if (--partsLeft > 0 && isObject(copy[name])) copy[name] = copyOf(copy[name]);
     return copy;
   }
-  if (isDateObject(value)) return new Date(value.getTime());
-  if (!(value instanceof Decimal)) partsLeft = 0;
+  if (isDateObject(value)) return copyOfDate(value);
+  if (!(value instanceof Decimal || isTemporal(value))) partsLeft = 0;
   return value;
 }
 

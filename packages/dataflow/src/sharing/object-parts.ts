@@ -1,7 +1,9 @@
 /** Reads the contents of an object without calling its getters, and builds a new object from such contents. */
 import {
   builtInNameOf,
+  copyOfDate,
   fieldsBesideElements,
+  finerNanosOf,
   isDateObject,
   isLiteral,
   isMapObject,
@@ -9,6 +11,7 @@ import {
   isRootPrototype,
   isSetObject,
   KeyMap,
+  restoreTime,
 } from "@fanfold/job";
 
 /**
@@ -39,7 +42,7 @@ export function partsOf(target: object, isPlain: boolean, most: number = Number.
   }
   if (Array.isArray(target)) return withFields(Array.prototype.slice.call(target, 0, most), target, most);
   if (ArrayBuffer.isView(target)) return bytesOf(target).slice(0, most);
-  if (isDateObject(target)) return withFields([target.getTime()], target, most);
+  if (isDateObject(target)) return withFields([target.getTime(), finerNanosOf(target)], target, most);
   if (target instanceof URL) return [target.href];
   const parts: unknown[] = [];
   if (isMapObject(target) || isSetObject(target)) {
@@ -80,7 +83,7 @@ export const largeParts = 128;
 /** Copies a small tree of plain records, arrays and dates quickly. Returns `undefined` for anything else. */
 export function copyOfTree(target: object, seen: object[] = []): object | undefined {
   if (seen.includes(target) || seen.push(target) > listedMax) return undefined;
-  if (isDateObject(target)) return hasFields(target) ? undefined : new Date(target.getTime());
+  if (isDateObject(target)) return hasFields(target) ? undefined : copyOfDate(target);
   if (Array.isArray(target)) {
     if (target.length >= largeParts || hasFields(target)) return undefined;
     const copy = target.slice();
@@ -178,9 +181,8 @@ export function emptyLike(target: object): object {
   const prototype = Object.getPrototypeOf(target) as object | null;
   if (prototype === Object.prototype) return {};
   if (prototype === Array.prototype) return noElements.slice();
-  const Base = isDateObject(target)
-    ? Date
-    : ([Array, Map, Set].find((each) => isOfBuiltIn<object>(target, each)) ?? Object);
+  if (isDateObject(target)) return Object.setPrototypeOf(copyOfDate(target), prototype) as object;
+  const Base = [Array, Map, Set].find((each) => isOfBuiltIn<object>(target, each)) ?? Object;
   return Object.setPrototypeOf(new (Base as new () => object)(), prototype) as object;
 }
 
@@ -192,7 +194,7 @@ export function fill(copy: object, parts: Parts, target: object): void {
     setFields(copy, (parts as unknown[]).slice(markAt + 1), target);
   } else if (ArrayBuffer.isView(copy)) bytesOf(copy).set(parts as Uint8Array);
   else if (copy instanceof URL) copy.href = parts[0] as string;
-  else if (isDateObject(copy)) copy.setTime(parts[0] as number);
+  else if (isDateObject(copy)) restoreTime(copy, parts[0] as number, parts[1] as number);
   else if (Array.isArray(copy)) fillArray(copy, parts as unknown[]);
   else if (isMapObject(copy)) for (let i = 0; i < parts.length; i += 2) copy.set(parts[i], parts[i + 1]);
   else if (isSetObject(copy)) for (let i = 0; i < parts.length; i += 2) copy.add(parts[i]);

@@ -1,7 +1,15 @@
 /** Handles rows that several stages need, and that may differ if they are computed again. They are stored if possible, and compared otherwise. */
 
 import { types } from "node:util";
-import { Decimal, FanfoldError, isDateObject, isMapObject, isSetObject, wholeHasher } from "@fanfold/job";
+import {
+  Decimal,
+  FanfoldError,
+  isDateObject,
+  isMapObject,
+  isSetObject,
+  isTemporal,
+  wholeHasher,
+} from "@fanfold/job";
 import { fieldsWithConstants, needsIdentity } from "@fanfold/planner";
 import { ValueEncoder } from "@fanfold/records";
 import type { Place } from "../codegen/operator.js";
@@ -49,11 +57,11 @@ export function storingIfPlain(emit: EmitFunction, { id, pipeline, stage }: Plac
 const rowBytesMax = 256 * 1024;
 
 const mayBeConstant = (part: unknown): boolean =>
-  isObject(part) && !(isDateObject(part) || part instanceof Decimal);
+  isObject(part) && !(isDateObject(part) || part instanceof Decimal || isTemporal(part));
 
 /** Whether a decoded copy would behave like the value. It has no getters, no holes, no hidden fields, and no object twice. */
 function isTree(value: unknown, seen: Set<object>): boolean {
-  if (!isObject(value) || value instanceof Decimal) return true;
+  if (!isObject(value) || value instanceof Decimal || isTemporal(value)) return true;
   if (seen.size === seen.add(value).size || types.isProxy(value)) return false;
   if (ArrayBuffer.isView(value))
     return value instanceof Buffer || value.byteLength === value.buffer.byteLength;

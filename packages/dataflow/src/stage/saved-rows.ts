@@ -21,7 +21,7 @@ import {
   warnJob,
 } from "@fanfold/job";
 import type { PipelineSteps } from "@fanfold/planner";
-import { valueCode } from "@fanfold/records";
+import { holdsDates, valueCode } from "@fanfold/records";
 import { type Cell, type Operator, RowCode } from "../codegen/row-code.js";
 import { isObject } from "../sharing/object-parts.js";
 
@@ -49,7 +49,7 @@ export function savingRows(
         return code.line(`${code.bind(push)}(${row.code});`);
       const cells = [...row.cells].map(([name, cell]): [string, Cell] => {
         const { source } = cell;
-        if (cell.isScalar || source?.kind.holds === "times" || columns?.has(name) === false)
+        if (cell.isScalar || holdsDates(source?.kind.holds) || columns?.has(name) === false)
           return [name, cell];
         if (source !== undefined) {
           // Reading the cell itself would count as a use by user code.

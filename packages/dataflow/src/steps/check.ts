@@ -3,10 +3,10 @@
  * those with the same unique fields. Rows are counted only through `emit`, so that a skipped record is undone here too.
  */
 import {
+  asDate,
   Decimal,
   describeThrown,
   FanfoldError,
-  isDateObject,
   ownField,
   sum,
   warnJob,
@@ -114,7 +114,7 @@ function keyPartOf(value: unknown): unknown {
       ? value.length <= textCharsMax
       : typeof value === "boolean" ||
         value instanceof Decimal ||
-        Number.isFinite(isDateObject(value) ? value.getTime() : value);
+        Number.isFinite(asDate(value)?.getTime() ?? value);
   return isKey ? value : [shortened(printRow(value)), digestOf(encodeForHash(value))];
 }
 

@@ -22,12 +22,13 @@ import { compiledAggregator } from "../aggregate/compiled-aggregator.js";
 import { PartialGroups } from "../aggregate/partial-groups.js";
 import { KeyCheck } from "../checks/key-check.js";
 import { Observer } from "../checks/observer.js";
-import { addCode } from "../codegen/grouping-code.js";
+import { addCode, isNullOrDay } from "../codegen/grouping-code.js";
 import { checkKeyField, checkOfFields } from "../codegen/named-fields.js";
 import type { OperatorKind, Place } from "../codegen/operator.js";
 import type { Operator } from "../codegen/row-code.js";
 import { type Cell, rowPusher } from "../codegen/row-code.js";
 import { type FieldValues, flatRow, getterOf } from "../codegen/row-literal.js";
+import { asDay } from "./day-keys.js";
 import { onlyResult, shuffleOfAggregator } from "./reduce.js";
 
 type Step = StepOf<"groupBy">;
@@ -134,11 +135,11 @@ export const groupBy: OperatorKind<Step> = {
     const push = rowPusher(sources, next);
     if (fields.length === 0) return onlyResult(by, (result) => push(null, result));
     const isSampled = hasSampledKeys(at.pipeline, step.of, fields);
-    const restored = (part: unknown, index: number, result: unknown): unknown =>
-      part === null &&
-      (hasMissingKeys ? (result as readonly unknown[])[results.length + index] === 0 : isSampled)
-        ? undefined
-        : part;
+    const restored = (part: unknown, index: number, result: unknown): unknown => {
+      if (typeof part !== "object") return part;
+      if (!hasMissingKeys) return part ?? (isSampled ? undefined : null);
+      return (result as readonly unknown[])[results.length + index] === 0 ? (part ?? undefined) : asDay(part);
+    };
     // The types of identities are not those of the user's values, so nobody is told of a mixture.
     const observer = at.pipeline.steps[step.of]!.type === "identities" ? new Observer() : at.task.observer;
     const keys = new KeyCheck(observer, `"${step.name}"`, "group");
@@ -147,7 +148,13 @@ export const groupBy: OperatorKind<Step> = {
         keys.see(key);
         const parts = key as readonly unknown[];
         if (fields.length === 1) push(restored(key, 0, result), result);
-        else push(parts.includes(null) ? parts.map((part, n) => restored(part, n, result)) : key, result);
+        else
+          push(
+            parts.some((part) => typeof part === "object")
+              ? parts.map((part, n) => restored(part, n, result))
+              : key,
+            result,
+          );
       },
     };
   },
@@ -177,8 +184,8 @@ interface StepAggregator {
    */
   readonly by: AnyAggregator;
   /**
-   * Whether a key field may be missing. `null` and `undefined` then fall into the same group, so the results
-   * end with one extra count per key field: the number of the group's rows in which it is `null`.
+   * Whether a key field may be missing or a day. `null` and `undefined` fall into the same group, and so do a day and a plain `Date`.
+   * The results then end with one extra count per key field: the number of the group's rows in which it is `null` or a day.
    */
   readonly hasMissingKeys: boolean;
   /**
@@ -198,8 +205,11 @@ interface StepAggregator {
  */
 function aggregatorOf({ of, fields, aggregators }: Step, { id, pipeline, stage }: Place): StepAggregator {
   const { schema } = pipeline.steps[of]!;
+  const types = new Map(columnsOfStep(pipeline, of).map(({ name, type }) => [name, type]));
   const hasMissingKeys =
-    fields.some((field) => schema?.get(field)?.isOptional !== false) && !hasSampledKeys(pipeline, of, fields);
+    fields.some((field) => ["date", "any"].includes(types.get(field) ?? "any")) ||
+    (fields.some((field) => schema?.get(field)?.isOptional !== false) &&
+      !hasSampledKeys(pipeline, of, fields));
   const canMerge = stage.merges?.includes(id) === true;
   // Shuffle a single count or sum as bare numbers only if a kernel reads the input, or if the aggregator's
   // states cannot be merged.
@@ -299,8 +309,8 @@ function plainSumOf([only, ...others]: readonly AnyAggregator[]):
   return { by, project, field };
 }
 
-/** Counts the rows in which a field is `null`. */
+/** Counts the rows in which a field is `null` or a day. */
 function nullsOf(field: string): AnyAggregator {
   const get = getterOf(field);
-  return count((row: unknown) => get(row as FieldValues) === null);
+  return count((row: unknown) => isNullOrDay(get(row as FieldValues)));
 }

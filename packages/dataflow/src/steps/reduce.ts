@@ -11,6 +11,7 @@ import {
 } from "../codegen/operator.js";
 import type { EmitFunction } from "../program/emitter.js";
 import type { Shuffle } from "../shuffle-spec.js";
+import { restoringDays } from "./day-keys.js";
 
 /** Returns the shuffle of a step with an aggregator. */
 export function shuffleOfAggregator(
@@ -37,7 +38,9 @@ function checkingKeys(name: string, at: RunningPlace, take: EmitFunction): EmitF
 
 export const reduce: OperatorKind<StepOf<"reduce">> = {
   shuffle: (step, at) => shuffleOfAggregator(step, step.by, at),
-  read: ({ name }, next, at) => ({ take: checkingKeys(name, at, pairsTo(next)) }),
+  read: ({ name }, next, at) => ({
+    take: checkingKeys(name, at, restoringDays(at.pipeline, at.id, pairsTo(next))),
+  }),
 };
 
 export const total: OperatorKind<StepOf<"total">> = {

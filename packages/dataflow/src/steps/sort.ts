@@ -9,7 +9,7 @@ import { DecodedRows } from "../codegen/decoded-rows.js";
 import { keyedRows } from "../codegen/keyed-rows.js";
 import { checkOfFields } from "../codegen/named-fields.js";
 import { type OperatorKind, withoutKey } from "../codegen/operator.js";
-import { orderAppender, orderEncoder } from "../codegen/order-key.js";
+import { inOneOrder, orderAppender, orderEncoder } from "../codegen/order-key.js";
 import type { Operator } from "../codegen/row-code.js";
 import type { FieldValues } from "../codegen/row-literal.js";
 import type { ReduceChain } from "../program/program.js";
@@ -23,7 +23,7 @@ export const sortBy: OperatorKind<StepOf<"sortBy">> = {
     const keys = new KeyCheck(at.task.observer, `"${name}"`, "sort");
     return {
       push(row) {
-        const key = keyOf(row);
+        const key = inOneOrder(keyOf(row)) as Key;
         keys.see(key);
         const sortKey = isDescending ? descendingKey(key) : key;
         if (!(held?.isOpen && held.add(sortKey, row))) emit(sortKey, row);

@@ -2,7 +2,22 @@
  * The common part of `window`, `distinctOn` and `joinAsOf`. The key of a row begins with its group, and only that part chooses the
  * partition. So a task gets each of its groups whole and in order, one row at a time.
  */
-import { FanfoldError, fieldCode, generated, hashOf, identity, isDateObject, isNumeric } from "@fanfold/job";
+import {
+  asDate,
+  calendarDayOf,
+  FanfoldError,
+  fieldCode,
+  finerNanosOf,
+  generated,
+  hashOf,
+  identity,
+  isDateObject,
+  isNumeric,
+  keyTypeOf,
+  msPerDay,
+  type TemporalTime,
+  timeKindOf,
+} from "@fanfold/job";
 import type { Distance } from "@fanfold/planner";
 import { KeyCheck } from "../checks/key-check.js";
 import { keyPart } from "../codegen/join-key.js";
@@ -100,17 +115,41 @@ export function eachAsRecord({ push }: Operator, { task }: RunningPlace): (row: 
  */
 export function gapBetween(a: unknown, b: unknown): number {
   if (a === b) return 0;
+  const [from, to] = typeof a === "object" ? [asDate(a), asDate(b)] : [];
+  if (from && to)
+    return Math.abs(to.getTime() - from.getTime() + (finerNanosOf(to) - finerNanosOf(from)) / 1e6);
   return Math.abs(typeof a === "bigint" && typeof b === "bigint" ? Number(a - b) : Number(a) - Number(b));
+}
+
+/** Returns the number of the calendar day that a value stands for; `undefined` if that depends on a zone which it lacks. */
+export function dayNumberOf(value: unknown): number | undefined {
+  if ((timeKindOf(value) ?? "Instant") !== "Instant") return calendarDayOf(value as TemporalTime);
+  const ms = asDate(value)?.valueOf() ?? Number.NaN;
+  // A date at local midnight, as from `new Date(2026, 2, 1)`, is a day too.
+  const localMs = isDateObject(value) ? ms - 60_000 * value.getTimezoneOffset() : ms;
+  const midnight = [ms, localMs].find((each) => each % msPerDay === 0);
+  return midnight === undefined ? undefined : midnight / msPerDay;
 }
 
 /**
  * Checks that a distance fits the value's type: a duration for a date, and a plain amount for a number. The
  * value must not be missing. @throws `USER_CODE_FAILED`
  */
-export function checkUnit({ option, isTime }: Distance, value: unknown, step: string, field: string): void {
-  if (isTime ? isDateObject(value) : isNumeric(value)) return;
-  const [type, advice] = isDateObject(value)
-    ? ["dates", `give the ${option} as a time, such as "7d"`]
+export function checkUnit(
+  { option, isTime, isDays }: Distance,
+  value: unknown,
+  step: string,
+  field: string,
+): void {
+  const isDate = keyTypeOf(value) === "Date";
+  if (isDays ? dayNumberOf(value) !== undefined : isTime ? isDate : isNumeric(value)) return;
+  const [type, advice] = isDate
+    ? isDays
+      ? [
+          `the time ${asDate(value)!.toJSON()}, whose day depends on a time zone`,
+          `convert it with toZonedDateTimeISO(zone), or give the ${option} as a time, such as "7d"`,
+        ]
+      : ["dates", `give the ${option} as a time, such as "7d"`]
     : isNumeric(value)
       ? ["numbers", `give the ${option} as a number`]
       : [`a value of type ${typeof value}`, `a ${option} needs dates or numbers`];

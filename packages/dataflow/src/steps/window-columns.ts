@@ -2,13 +2,13 @@
  * Implements the window functions. Each computes one field of `window()` from the rows of a group, which it
  * receives in sorted order.
  */
-import { type Aggregator, type AggregatorRoom, isMissing, type Warning, warnJob } from "@fanfold/job";
+import { type Aggregator, type AggregatorRoom, asDate, isMissing, type Warning, warnJob } from "@fanfold/job";
 import type { StepOf, WindowField } from "@fanfold/planner";
 import { HeldValues } from "../aggregate/held-values.js";
 import { resultSoFar, slidingFrame } from "../aggregate/sliding-frame.js";
 import type { SpillingDeque } from "../aggregate/spilling-deque.js";
 import { type FieldValues, getterOf } from "../codegen/row-literal.js";
-import { gapBetween, sameIn } from "./sorted-groups.js";
+import { dayNumberOf, gapBetween, sameIn } from "./sorted-groups.js";
 
 export interface WindowColumn {
   /** Forgets the previous group. */
@@ -236,7 +236,8 @@ function lastRange({ by, range }: Of<"lastRange">, field: string, deque: NewDequ
       see(row) {
         if (ties > 0 && !isTie(previous, row)) end();
         if (ties++ === 0) {
-          position = get(row);
+          const value = get(row);
+          position = range.isDays ? dayNumberOf(value) : (asDate(value) ?? value);
           frame.dropWhile(isOut);
         }
         frame.add(position, row);

@@ -1,12 +1,15 @@
 /** The aggregator behind `describe()`. It summarizes each field that `save()` would write of any row. */
+
 import { FanfoldError } from "../errors/fanfold-error.js";
 import { savedForm } from "../saved-form.js";
 import { isObject } from "../values/built-in-values.js";
 import { copyOf } from "../values/copy-of.js";
+import { msPerDay } from "../values/dates.js";
 import { Decimal } from "../values/decimal.js";
 import type { Key } from "../values/key.js";
 import { compareKeys, isMissing, keyTypeOf } from "../values/key-order.js";
 import { isDateObject } from "../values/realms.js";
+import { type TemporalTime, timeKindOf } from "../values/temporal.js";
 import type { Aggregator } from "./aggregator.js";
 import { mean } from "./aggregators.js";
 import { approxDistinct } from "./approx-distinct.js";
@@ -22,8 +25,8 @@ export interface FieldSummary {
   /** An estimate, as that of `approxDistinct`. */
   readonly distinct: number;
   /** `undefined` for lists, objects and bytes. `NaN` is skipped. */
-  readonly min: string | number | bigint | boolean | Date | Decimal | undefined;
-  readonly max: string | number | bigint | boolean | Date | Decimal | undefined;
+  readonly min: string | number | bigint | boolean | Date | TemporalTime | Decimal | undefined;
+  readonly max: string | number | bigint | boolean | Date | TemporalTime | Decimal | undefined;
   /** `undefined` unless all values are numbers, bigints or decimals. `NaN` is skipped. */
   readonly mean: number | undefined;
 }
@@ -54,7 +57,6 @@ interface Tallies {
 
 /** Each field takes up to 16 KiB, and a task sends all of them as one value. */
 const fieldsMax = 2_000;
-const msPerDay = 86_400_000;
 const sketching: Aggregator<unknown, number> = /* @__PURE__ */ approxDistinct();
 const averaging = /* @__PURE__ */ mean() as Aggregator<unknown, number>;
 
@@ -129,7 +131,9 @@ function add(tally: Tally, value: unknown): void {
 }
 
 function typeOf(value: unknown): string {
-  if (isDateObject(value)) return value.getTime() % msPerDay === 0 ? "date" : "timestamp";
+  if (isDateObject(value)) return value.valueOf() % msPerDay === 0 ? "date" : "timestamp";
+  const kind = timeKindOf(value);
+  if (kind !== undefined) return kind === "PlainDate" ? "plain_date" : kind === "Instant" ? "instant" : kind;
   const type = keyTypeOf(value) ?? (ArrayBuffer.isView(value) ? "list" : "object");
   return type === "tuple" ? "list" : type === "Decimal" ? "decimal" : type;
 }

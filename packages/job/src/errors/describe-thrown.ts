@@ -3,7 +3,9 @@
  * errors. JavaScript can throw anything, so these functions assume nothing about the value, and never throw
  * themselves.
  */
+
 import { isInScript } from "../job-warnings.js";
+import { isTemporal } from "../values/temporal.js";
 
 /** Length limits for one message, and for one string inside an object. */
 const textCharsMax = 2_000;
@@ -156,7 +158,7 @@ function print(value: unknown, within: readonly object[]): string {
 function printObject(value: object, within: readonly object[]): string {
   if (within.includes(value)) return "(itself)";
   if (isErrorLike(value)) return `${textOf(read(value, "name"))}: ${textOf(read(value, "message"))}`;
-  if (value instanceof Date) return String(value);
+  if (value instanceof Date || isTemporal(value)) return String(value);
   if (within.length >= depthMax) return "…";
   const inside = [...within, value];
   if (Array.isArray(value)) return `[${listed(value, (inner) => print(inner, inside))}]`;

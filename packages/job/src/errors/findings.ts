@@ -7,6 +7,7 @@
  */
 
 import type { KeyType } from "../values/key-order.js";
+import type { TimeKind } from "../values/temporal.js";
 import type { WarningCode } from "../warning-codes.js";
 import { type Warning, withCode } from "../warning-list.js";
 import type { ErrorReport } from "./fanfold-error.js";
@@ -24,7 +25,7 @@ export type Observation = { readonly step: string } & (
       readonly use: "join" | "sort" | "group";
       /** The position in a tuple; -1 for the key itself. */
       readonly position: number;
-      readonly keyType: KeyType | "long";
+      readonly keyType: KeyType | TimeKind | "long";
     }
   /** Rows of a join were paired by a key that is or contains `null`. */
   | { readonly type: "nullMatches" }
@@ -218,7 +219,18 @@ const consequences = {
 } as const;
 
 /** Key types that can represent the same id or day, so that a mixture of them is rarely intended. */
-const confusable: readonly string[] = ["Decimal", "boolean", "number", "bigint", "Date", "string"];
+const confusable: readonly string[] = [
+  "Decimal",
+  "boolean",
+  "number",
+  "bigint",
+  "Date",
+  "string",
+  "PlainDate",
+  "Instant",
+  "PlainDateTime",
+  "ZonedDateTime",
+];
 
 function mixedKeys(stage: ObservedStage): readonly string[] {
   const keys = countedOf(stage, "keys");
@@ -234,7 +246,11 @@ function mixedKeys(stage: ObservedStage): readonly string[] {
     if (types.length < 2) return "";
     const where = position < 0 ? "" : ` in part ${position + 1}`;
     // Steps that treat numbers and bigints alike report only numbers.
-    const example = types.includes("bigint") ? '1, 1n and "1" are three' : '1 and "1" are';
+    const example = types.includes("bigint")
+      ? '1, 1n and "1" are three'
+      : types.every((type) => /Date|Instant/.test(type))
+        ? "equal times of two classes are"
+        : '1 and "1" are';
     return `${step} has keys of types ${types.join(" and ")}${where}, which ${consequences[use]}: ${example} different keys. Convert the keys to one type.`;
   });
   return [...new Set(texts)].filter((text) => text !== "");

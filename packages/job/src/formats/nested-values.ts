@@ -1,6 +1,7 @@
 /** Checks and converts values of nested types, in the same way for all readers and writers. */
 
 import { isByteArray, isDateObject, isMapObject, isSetObject } from "../values/realms.js";
+import { isTemporal } from "../values/temporal.js";
 import { type ColumnSpec, nestingOf } from "./schema.js";
 
 /** The format's share of the work. */
@@ -61,7 +62,7 @@ export function nestedValue(
   if (
     isList ||
     typeof value !== "object" ||
-    [isDateObject, isMapObject, isSetObject, isByteArray].some((is) => is(value))
+    [isDateObject, isTemporal, isMapObject, isSetObject, isByteArray].some((is) => is(value))
   )
     throw rules.error(
       part,

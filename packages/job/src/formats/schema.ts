@@ -2,7 +2,9 @@
  * The types that a job may declare. Formats that store types (Parquet, Arrow, databases) support all of them,
  * as *columns*. Text formats support a subset, as *fields*.
  */
+
 import { Decimal } from "../values/decimal.js";
+import type { TemporalOf } from "../values/temporal.js";
 import {
   type DecimalType,
   decimalDigitsMax,
@@ -32,6 +34,20 @@ interface ValueTypes {
  */
 export type ColumnValueType = keyof ValueTypes;
 
+/** The types whose values are Temporal's. In a spec, each is the type that it stands for here, with `isTemporal`. */
+const temporalTypes = { instant: "timestamp", plain_date: "date" } as const;
+type TemporalType = keyof typeof temporalTypes;
+/** The types that every format supports beside its `ColumnValueType`s. */
+type FurtherType = ExactType | TemporalType;
+
+function temporalTypeOf(
+  word: string,
+): { readonly type: "timestamp" | "date"; readonly isTemporal: true } | undefined {
+  return Object.hasOwn(temporalTypes, word)
+    ? { type: temporalTypes[word as TemporalType], isTemporal: true }
+    : undefined;
+}
+
 /** The types that `csv()` and `jsonLines()` support. */
 export type FieldType = Exclude<ColumnValueType, "float32" | "bytes" | "any">;
 
@@ -55,7 +71,7 @@ type Nullable<T extends string> = T | `${T}?`;
 
 /** Column name → type, with `[]` for an array. `?` allows null, which is read as `undefined`: `"date?"`, `"int32?[]"`. */
 export type ColumnDeclaration = Readonly<
-  Record<string, Nullable<ColumnValueType | ExactType | `${Nullable<ColumnValueType | ExactType>}[]`>>
+  Record<string, Nullable<ColumnValueType | FurtherType | `${Nullable<ColumnValueType | FurtherType>}[]`>>
 >;
 
 type Listable<T extends string> = Nullable<T | `${Nullable<T>}[]`>;
@@ -107,8 +123,8 @@ type Nesting<S extends string> =
   | MapType<Nesting<S>>
   | OptionalType<Nesting<S>>;
 
-type PartType = Nesting<Exclude<ColumnValueType, "any"> | ExactType>;
-type JsonType = Nesting<FieldType | ExactType>;
+type PartType = Nesting<Exclude<ColumnValueType, "any"> | FurtherType>;
+type JsonType = Nesting<FieldType | FurtherType>;
 
 /** Like `ColumnDeclaration`, with `struct`, `list`, `optional` and `"json"`. */
 export type NestedColumns = Readonly<Record<string, ColumnDeclaration[string] | PartType>>;
@@ -221,7 +237,11 @@ type NamedValue<D> = D extends "json"
           ? bigint
           : D extends DecimalType
             ? string
-            : ValueTypes[D & ColumnValueType];
+            : D extends "instant"
+              ? TemporalOf<"Instant">
+              : D extends "plain_date"
+                ? TemporalOf<"PlainDate">
+                : ValueTypes[D & ColumnValueType];
 
 /** The row that a declaration of columns describes. */
 export type ColumnRecord<F extends NestedColumns> = { readonly [N in keyof F]: ValueOf<F[N]> };
@@ -235,6 +255,8 @@ export interface ColumnSpec {
   readonly elements?: { readonly areOptional: boolean };
   /** Set if the values of a decimal type are `Decimal`s, and not text. */
   readonly isDecimal?: true;
+  /** Set if the values of a `date` are `PlainDate`s, and those of a `timestamp` `Instant`s. */
+  readonly isTemporal?: true;
   /** Present for a nested type, except an array of scalars. `type` is then `any`. */
   readonly nested?: NestedSpec;
   /** Set for a guessed type, which writers widen for later values. It is `empty` if the sample has no value. */
@@ -277,6 +299,8 @@ function specOf(at: Declaring, name: string, declared: NestedColumns[string]): C
     const type = types.find((known) => known === word) ?? exactTypeOf(word);
     const elements = array === undefined ? {} : { elements: { areOptional: array === "?[]" } };
     if (type !== undefined) return { name, type, isOptional, ...elements };
+    const temporal = temporalTypeOf(word);
+    if (temporal !== undefined) return { name, ...temporal, isOptional, ...elements };
   } else if (declared?.kind === "decimal") {
     const type = exactTypeOf(`decimal(${declared.precision},${declared.scale})`);
     if (type !== undefined) return { ...own, type, isDecimal: true };
@@ -329,12 +353,13 @@ export function isInferred({ type, nested }: ColumnSpec): boolean {
 }
 
 /** The column's type as it is declared, without the `?` at its end. */
-export function columnTypeText({ type, elements }: ColumnSpec): string {
+export function columnTypeText({ type: own, isTemporal, elements }: ColumnSpec): string {
+  const type = !isTemporal ? own : own === "date" ? "plain_date" : "instant";
   return elements === undefined ? type : `${type}${elements.areOptional ? "?" : ""}[]`;
 }
 
 /** Field name → type; with `?`, a field that may be missing or null, and is then `undefined`. */
-export type FieldDeclaration = Readonly<Record<string, Nullable<FieldType | ExactType>>>;
+export type FieldDeclaration = Readonly<Record<string, Nullable<FieldType | FurtherType>>>;
 
 /**
  * Like `FieldDeclaration`, but a field may also select a nested value. Its `path` is a dotted string or an
@@ -363,6 +388,8 @@ export interface FieldSpec {
   readonly isOptional: boolean;
   /** Set if the values of a decimal type are `Decimal`s, and not text. */
   readonly isDecimal?: true;
+  /** Set if the values of a `date` are `PlainDate`s, and those of a `timestamp` `Instant`s. */
+  readonly isTemporal?: true;
   readonly nested?: NestedSpec;
   /** The path of a nested JSON value. Default: the field's name. */
   readonly path?: readonly string[];
@@ -386,11 +413,12 @@ export function fieldSpecs(owner: string, fields: FlatFields): FieldSpec[] {
       throw formatInvalid(
         `${owner}: field "${name}" is nested, which this format cannot hold; declare it as "string" and use JSON.parse, or use jsonLines() or parquet()`,
       );
-    const type =
-      fieldTypes.find((known) => declared === known || declared === `${known}?`) ??
-      exactTypeOf(String(declared).replace(/\?$/, ""));
+    const [word, isOptional] = [String(declared).replace(/\?$/, ""), String(declared).endsWith("?")];
+    const temporal = temporalTypeOf(word);
+    if (temporal !== undefined) return { name, ...temporal, isOptional };
+    const type = fieldTypes.find((known) => known === word) ?? exactTypeOf(word);
     if (type === undefined) throw unknownType(owner, name, fieldTypes, '"?"');
-    return { name, type, isOptional: String(declared).endsWith("?") };
+    return { name, type, isOptional };
   });
 }
 
@@ -421,7 +449,7 @@ export function jsonFieldSpecs(owner: string, fields: NestedFields): FieldSpec[]
   });
 }
 
-/** Whether the values of a type are Dates. */
+/** Whether the values of a type are Dates, unless its spec has `isTemporal`. */
 export function isDateType(type: string): type is "date" | "timestamp" {
   return type === "date" || type === "timestamp";
 }
@@ -436,7 +464,7 @@ function entriesOf<T>(owner: string, fields: Readonly<Record<string, T>>): [stri
 function unknownType(owner: string, name: string, known: readonly string[], marks: string, more = ""): Error {
   const all = known.map((type) => `"${type}"`).join(", ");
   return formatInvalid(
-    `${owner}: field "${name}" must be declared as one of ${all}, "timestamp_us", "timestamp_ns" or "decimal(12,2)" of up to ${decimalDigitsMax} digits, with ${marks} if it may be missing${more}`,
+    `${owner}: field "${name}" must be declared as one of ${all}, "instant", "plain_date", "timestamp_us", "timestamp_ns" or "decimal(12,2)" of up to ${decimalDigitsMax} digits, with ${marks} if it may be missing${more}`,
   );
 }
 

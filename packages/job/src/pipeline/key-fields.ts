@@ -1,7 +1,9 @@
 /** The types of the fields by which rows are grouped and sorted. */
+
 import type { FieldOf } from "../aggregators/aggregator.js";
 import type { Decimal } from "../values/decimal.js";
 import type { Key, StepKey } from "../values/key.js";
+import type { TemporalTime } from "../values/temporal.js";
 
 /** One field whose values can be keys, or several. */
 export type KeyFields<T> = FieldOf<T, StepKey> | readonly FieldOf<T, StepKey>[];
@@ -14,7 +16,8 @@ export type Order<T> =
 
 /** The type of the key that `keyBy` makes from field `F`. `reduce` and `groups` get a missing value as `null`. */
 export type KeyIn<T, F extends keyof T> =
-  (T[F] & (Key | Decimal)) | (unknown extends F ? never : undefined extends T[F] ? null : never);
+  | (T[F] & (Key | Decimal | TemporalTime))
+  | (unknown extends F ? never : undefined extends T[F] ? null : never);
 
 /** Fields of a row whose values can be keys. */
 export type KeyField<T> = { [N in keyof T & string]: T[N] extends StepKey | undefined ? N : never }[keyof T &

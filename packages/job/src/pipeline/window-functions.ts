@@ -147,7 +147,7 @@ export function running(...given: unknown[]): WindowFunction<unknown, unknown> {
  * With `range`, it aggregates the rows whose `order` field is less than that
  * far before this row's, including all ties: `"7d"` is this day and the six before it. The range of dates is a duration, and that of
  * numbers a number. A range needs an `order` of one field. Unlike SQL's `RANGE … PRECEDING`, it excludes a row that is exactly that
- * far away. Rows in which the field is missing form a range of their own.
+ * far away. `{ days: 7 }` counts calendar days, also where the clocks change. Rows in which the field is missing form a range of their own.
  *
  * @example
  * sales.window({ order: "price" }, { result: rolling(sum("price"), { rows: 2 }) }).map((row) => row.result)
@@ -157,7 +157,7 @@ export function rolling<T, R>(
   by: Aggregator<T, R>,
   last:
     | { readonly rows: number; readonly following?: number }
-    | { readonly range: number | bigint | Duration },
+    | { readonly range: number | bigint | Duration | { readonly days: number } },
 ): WindowFunction<T, R>;
 export function rolling(...given: unknown[]): WindowFunction<unknown, unknown> {
   return called("rolling", given);

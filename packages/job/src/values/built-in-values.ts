@@ -1,5 +1,6 @@
 import { Decimal } from "./decimal.js";
 import { isDateObject, isErrorObject, isMapObject, isOfBuiltIn, isSetObject } from "./realms.js";
+import { timeKindOf } from "./temporal.js";
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -10,7 +11,7 @@ export function isBuiltInValue(value: object): boolean {
   if (Object.getPrototypeOf(value) === Object.prototype) return false;
   const isCollection =
     Array.isArray(value) || ArrayBuffer.isView(value) || isMapObject(value) || isSetObject(value);
-  if (isCollection || isDateObject(value) || value instanceof Decimal) return true;
+  if (isCollection || isDateObject(value) || value instanceof Decimal || timeKindOf(value)) return true;
   return isErrorObject(value) || isOfBuiltIn(value, RegExp) || isOfBuiltIn(value, ArrayBuffer);
 }
 

@@ -1,3 +1,4 @@
+import { copyOfDate } from "./dates.js";
 import { isInstanceCopy, withValuesMapped } from "./instance-copy.js";
 import { KeyMap } from "./key-map.js";
 import { isRawJson } from "./raw-json.js";
@@ -43,7 +44,7 @@ function copyWith<T extends object>(value: T, inner: (part: unknown) => unknown)
     return (prototype === null ? Object.setPrototypeOf(copy, null) : copy) as T;
   }
   const kind = ArrayBuffer.isView(value) ? undefined : builtInNameOf(prototype);
-  if (kind === "Date") return withFields(new Date((value as unknown as Date).getTime()));
+  if (kind === "Date") return withFields(copyOfDate(value as unknown as Date));
   if (isMapObject(value) && (kind === "Map" || prototype === KeyMap.prototype)) {
     const pairs = [...value].map(([key, item]) => [inner(key), inner(item)] as const);
     return kind === "Map" ? withFields(new Map(pairs)) : (new KeyMap(pairs) as T);

@@ -2,7 +2,9 @@
  * A three-way merge. A stored row has no class, so its `toJSON()` cannot be called again after an edit. Instead, the difference between
  * two snapshots of a field is applied to the value that `toJSON()` had *shown* for the first.
  */
+
 import { type Fields, hasFields, hasToJson, isBuiltInValue, isObject } from "./built-in-values.js";
+import { copyOfDate } from "./dates.js";
 import { orderOfItems } from "./item-order.js";
 import { aliasAmong, isDroppedWith, isMasked } from "./json-notes.js";
 import { isDateObject, isMapObject, isSetObject } from "./realms.js";
@@ -18,7 +20,7 @@ export function snapshotOf(whole: unknown, shownWhole: unknown): unknown {
   let partsLeft = hiddenPartsMax;
   const copy = (value: unknown, shown: unknown, depth: number): unknown => {
     if (!isObject(value) || depth > depthMax) return value;
-    if (isDateObject(value)) return new Date(value.getTime());
+    if (isDateObject(value)) return copyOfDate(value);
     if (!isObject(shown)) partsLeft -= 1 + sizeOf(value);
     if (done.has(value) || (partsLeft < 0 && !isObject(shown))) return done.get(value) ?? value;
     done.set(value, value);

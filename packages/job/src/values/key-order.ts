@@ -1,9 +1,11 @@
 /** The order and equality of keys, for values that are not encoded. `dataflow` tests compare them with the encoded form. */
 
+import { finerNanosOf } from "./dates.js";
 import { Decimal, shortestText } from "./decimal.js";
 import { type HiddenState, hiddenStateOf } from "./hidden-state.js";
 import type { Key } from "./key.js";
 import { isByteArray, isDateObject, isErrorObject, isMapObject, isOfBuiltIn, isSetObject } from "./realms.js";
+import { asDate, isTemporal, timeKindOf } from "./temporal.js";
 
 /** The types of keys, in their order. */
 export const keyTypes = [
@@ -19,7 +21,7 @@ export const keyTypes = [
 ] as const;
 export type KeyType = (typeof keyTypes)[number];
 
-/** Returns the type of a key; `undefined` if the value cannot be one. The elements of a tuple are not checked. */
+/** Returns the type of a key; `undefined` if the value cannot be one. Temporal times count as dates. The elements of a tuple are not checked. */
 export function keyTypeOf(value: unknown): KeyType | undefined {
   const type = typeof value;
   if (type === "number" || type === "string" || type === "boolean" || type === "bigint") return type;
@@ -27,7 +29,7 @@ export function keyTypeOf(value: unknown): KeyType | undefined {
   if (Array.isArray(value)) return "tuple";
   if (isDateObject(value)) return "Date";
   if (value instanceof Decimal) return "Decimal";
-  return isByteArray(value) ? "bytes" : undefined;
+  return isByteArray(value) ? "bytes" : timeKindOf(value) && "Date";
 }
 
 export function isMissing(value: unknown): value is null | undefined {
@@ -41,7 +43,7 @@ export function isMissing(value: unknown): value is null | undefined {
 export function compareKeys(a: Key, b: Key): number {
   if (typeof a === "string" && typeof b === "string") return compareTexts(a, b);
   if (isNumeric(a) && isNumeric(b)) return compareNumbers(a, b);
-  if (isDateObject(a) && isDateObject(b)) return compareNumbers(a.getTime(), b.getTime());
+  if (isDateObject(a) && isDateObject(b)) return compareDates(a, b);
   const [left, right] = [keyTypeOf(a), keyTypeOf(b)];
   if (left === "Decimal" && right === "Decimal")
     return (a as unknown as Decimal).compare(b as unknown as Decimal);
@@ -50,6 +52,7 @@ export function compareKeys(a: Key, b: Key): number {
     return compareNumbers(Number(a), Number(b)) || (left === "number" ? -1 : 1);
   if (left !== right) return keyTypes.indexOf(left!) - keyTypes.indexOf(right!);
   if (left === "null" || left === undefined) return 0;
+  if (left === "Date") return compareDates(asDate(a)!, asDate(b)!);
   if (left === "boolean") return compareNumbers(Number(a), Number(b));
   const [x, y] = [a as ArrayLike<Key>, b as ArrayLike<Key>];
   for (let i = 0; i < x.length && i < y.length; i++) {
@@ -66,6 +69,10 @@ export function isNumeric(value: unknown): value is number | bigint {
 function compareNumbers(a: number | bigint, b: number | bigint): number {
   if (a < b) return -1;
   return a > b ? 1 : Number(Number.isNaN(a)) - Number(Number.isNaN(b));
+}
+
+function compareDates(a: Date, b: Date): number {
+  return compareNumbers(a.getTime(), b.getTime()) || Math.sign(finerNanosOf(a) - finerNanosOf(b));
 }
 
 /** Compares by code point. `<` compares UTF-16 units, which puts emoji before U+E000. */
@@ -100,7 +107,8 @@ function canonicalText(value: unknown, report?: OnUnreadable, levels = 0, isWhol
   if (typeof value === "string") return `s${value.length}:${value}`;
   if (isMissing(value)) return "n;";
   if (typeof value !== "object") return `${typeof value}:${String(value)};`;
-  if (isDateObject(value)) return `d${value.getTime()};`;
+  if (isDateObject(value))
+    return `d${value.getTime()}${finerNanosOf(value) ? `.${finerNanosOf(value)}` : ""};`;
   if (value instanceof Decimal) return `m${shortestText(value)};`;
   if (Array.isArray(value)) return `[${textsOf(value, report, levels).join("")}]`;
   if (isMapObject(value) || isSetObject(value))
@@ -111,6 +119,8 @@ function canonicalText(value: unknown, report?: OnUnreadable, levels = 0, isWhol
   if (ArrayBuffer.isView(value))
     return `b${new Uint8Array(value.buffer, value.byteOffset, value.byteLength).join()};`;
   if (isOfBuiltIn(value, RegExp) || isErrorObject(value)) return `e${canonicalText(String(value))}`;
+  // This is the text of its hidden state, on which the branches of `split` depend.
+  if (isTemporal(value)) return `{#${canonicalText([String(value)])}}`;
   let text = "{";
   for (const { name, head } of sortedFields(Object.keys(value))) {
     const field = (value as Readonly<Record<string, unknown>>)[name];

@@ -1,4 +1,5 @@
 import type { Decimal } from "./decimal.js";
+import type { TemporalTime } from "./temporal.js";
 
 /**
  * The types of keys and of `emit`.
@@ -10,8 +11,8 @@ import type { Decimal } from "./decimal.js";
  */
 export type Key = null | boolean | number | bigint | string | Uint8Array | Date | readonly Key[];
 
-/** The keys of a pipeline's steps. `Key` has no `Decimal`, because released programs distinguish all its cases. */
-export type StepKey = Key | Decimal | readonly StepKey[];
+/** The keys of a pipeline's steps. `Key` has no `Decimal` and no Temporal values, because released programs distinguish all its cases. */
+export type StepKey = Key | Decimal | TemporalTime | readonly StepKey[];
 
 /**
  * Emits one key–value pair. Throws a `FanfoldError` with `KEY_UNSUPPORTED` or `VALUE_UNSUPPORTED` if it

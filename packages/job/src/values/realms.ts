@@ -18,7 +18,15 @@ function baseOf(prototype: object): Class {
   return Object.getPrototypeOf(parent) === null ? (prototype.constructor as Class) : baseOf(parent);
 }
 
-const RealDate = /* @__PURE__ */ baseOf(Date.prototype);
+export const RealDate: DateConstructor = /* @__PURE__ */ baseOf(Date.prototype) as DateConstructor;
+
+/** Marks the prototypes of days and of times with finer digits (`dates.ts`), which count as the built-in class. */
+export const dateKindMark: unique symbol = Symbol.for("fanfold.dateKind");
+
+/** Whether this is the prototype of a plain `Date`, of a day or of a time with finer digits. */
+export function isDatePrototype(prototype: object | null): boolean {
+  return prototype === Date.prototype || (prototype !== null && Object.hasOwn(prototype, dateKindMark));
+}
 
 export function isDateObject(value: unknown): value is Date {
   return value instanceof RealDate || isForeign(value, "Date");
@@ -52,7 +60,7 @@ export function isOfBuiltIn<T>(value: unknown, kind: Class<T>): value is T {
 /** Returns the name of the built-in class whose own prototype this is; undefined for any other, including a subclass. */
 export function builtInNameOf(prototype: object | null): string | undefined {
   if (prototype === Object.prototype) return "Object";
-  if (prototype === Date.prototype || prototype === RealDate.prototype) return "Date";
+  if (isDatePrototype(prototype) || prototype === RealDate.prototype) return "Date";
   if (prototype === Map.prototype) return "Map";
   if (prototype === Set.prototype) return "Set";
   const kind: unknown = prototype?.constructor;

@@ -4,6 +4,7 @@ import { Decimal, shortestText } from "./decimal.js";
 import { hiddenStateOf } from "./hidden-state.js";
 import { identityOf } from "./key-order.js";
 import { isByteArray, isDateObject, isMapObject, isOfBuiltIn, isSetObject } from "./realms.js";
+import { isTemporal } from "./temporal.js";
 
 const double = new Float64Array(1);
 const words = new Uint32Array(double.buffer);
@@ -47,6 +48,7 @@ export function hashOf(
   let hash = mixBits(seed, 4);
   if (depth === 0 && onCut === undefined) return hash;
   if (onCut !== undefined && hasHiddenParts(value)) onCut();
+  else if (isTemporal(value)) return ofText(String(value), hash);
   let count = 0;
   for (const part of partsOf(value)) {
     if (depth === 0 || count++ === partsMax) {

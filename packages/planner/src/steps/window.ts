@@ -114,6 +114,14 @@ function rollingOf(by: AnyAggregator, last: unknown, order: readonly string[]): 
     return { type: "lastRows", by, rows: rowCount("the rows of rolling()", rows, 1), ...later };
   if (later) throw new StepMistake("rolling() takes following only with rows, and not with a range");
   if (order.length !== 1) throw new StepMistake("rolling() with a range needs an order of exactly one field");
+  if (typeof range === "object") {
+    const { days } = fieldsOf<{ days: 0 }>("the range of rolling()", range, { days: [] });
+    return {
+      type: "lastRange",
+      by,
+      range: { option: "range", amount: whole("days", days, 1), isTime: true, isDays: true },
+    };
+  }
   const distance = distanceOf("range", range);
   if (distance.amount === 0) throw new StepMistake("the range of rolling() must be above 0");
   return { type: "lastRange", by, range: distance };

@@ -43,10 +43,14 @@ export function encodeValue(value: unknown): Uint8Array {
 }
 
 /**
- * Encodes a value for hashing, with a `Buffer` treated as a plain `Uint8Array`, and raw JSON as an object without
+ * Encodes a value for hashing, with a `Buffer` treated as a plain `Uint8Array`, a day as a plain `Date`, and raw JSON as an object without
  * a prototype. Stored hashes depend on these bytes. They are valid until the next call.
  */
-export function encodeForHash(value: unknown): Uint8Array {
+export function encodeForHash(
+  value: unknown,
+  { cutsTimes = false }: { readonly cutsTimes?: boolean } = {},
+): Uint8Array {
+  hashed.cutsTimes = cutsTimes;
   const length = hashed.encode(value);
   return hashed.bytes.subarray(0, length);
 }

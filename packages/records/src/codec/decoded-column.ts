@@ -5,7 +5,7 @@
  */
 
 import { isAscii } from "node:buffer";
-import { isDateObject } from "@fanfold/job";
+import { columnTimeOf, dayAt, isDateObject, isDayObject, timeAt } from "@fanfold/job";
 import type { Column } from "../columns.js";
 import { textAt, utf8Write } from "./native-text.js";
 import { copyBuffer } from "./small-buffers.js";
@@ -13,7 +13,7 @@ import { copyWords, isAsciiText, isPlainText, textSlackBytes, Utf8Texts } from "
 import { nextValue, seekValue, valuePosition } from "./value-decoder.js";
 import * as tag from "./value-tags.js";
 
-const [none, integers, numbers, times, texts, scalars, int64s, objects] = [0, 1, 2, 3, 4, 5, 6, 7];
+const [none, integers, numbers, times, texts, scalars, int64s, objects, days] = [0, 1, 2, 3, 4, 5, 6, 7, 8];
 
 export class DecodedColumn {
   /** The maximum number of rows. An index equal to it marks a missing value. */
@@ -72,7 +72,16 @@ export class DecodedColumn {
         ? this.#readText(row, view, at + 1, at + 1 + length, true)
         : -1;
     }
-    if (head === (form === numbers ? tag.valueDouble : form === times ? tag.valueDate : -1)) {
+    if (
+      head ===
+      (form === numbers
+        ? tag.valueDouble
+        : form === times
+          ? tag.valueDate
+          : form === days
+            ? tag.valueDay
+            : -1)
+    ) {
       this.#numbers[row] = view.getFloat64(at + 1, true);
       return at + 9;
     }
@@ -116,10 +125,12 @@ export class DecodedColumn {
     if (typeof value === "string") return this.#setText(row, value) || this.#setScalar(row, value);
     if (typeof value === "bigint") return this.#setInt64(row, value) || this.#setScalar(row, value);
     if (typeof value !== "object" || value === null) return this.#setScalar(row, value);
-    if (!isDateObject(value) || (this.#form !== none && this.#form !== times))
+    if (!isDateObject(value)) return this.#setObject(row, value);
+    const [form, time] = [isDayObject(value) ? days : times, columnTimeOf(value)];
+    if (Number.isNaN(time) || (this.#form !== none && this.#form !== form))
       return this.#setObject(row, value);
-    if (this.#form === none) this.#change(times, row);
-    this.#numbers[row] = value.getTime();
+    if (this.#form === none) this.#change(form, row);
+    this.#numbers[row] = time;
     return true;
   }
 
@@ -129,7 +140,7 @@ export class DecodedColumn {
     if (form === texts) return textAt(this.#bytes, bounds[2 * row]!, bounds[2 * row + 1]!);
     if (form === integers) return this.#integers[row];
     if (form === int64s) return this.#int64s[row];
-    if (form === times) return new Date(this.#numbers[row]!);
+    if (form === times || form === days) return (form === days ? dayAt : timeAt)(this.#numbers[row]!);
     return form === numbers ? this.#numbers[row] : this.#scalars[row];
   }
 
@@ -148,7 +159,8 @@ export class DecodedColumn {
     const hasNulls = this.#hasNulls;
     if (form === texts) return { name, indices, hasNulls, holds: "texts", values: this.#texts(false) };
     if (form === int64s) return { name, indices, hasNulls, holds: "scalars", values: this.#int64s };
-    if (form === times) return { name, indices, hasNulls, holds: "times", values: this.#numbers };
+    if (form === times || form === days)
+      return { name, indices, hasNulls, holds: form === days ? "days" : "times", values: this.#numbers };
     const values = form === integers ? this.#integers : form === numbers ? this.#numbers : this.#scalars;
     return { name, indices, hasNulls, holds: form === objects ? "any" : "scalars", values };
   }
@@ -209,7 +221,8 @@ export class DecodedColumn {
   }
 
   #setScalar(row: number, value: unknown): boolean {
-    if (this.#form === times || this.#form === objects) return this.#setObject(row, value);
+    if (this.#form === times || this.#form === days || this.#form === objects)
+      return this.#setObject(row, value);
     if (this.#form !== scalars) this.#change(scalars, row);
     this.#scalars[row] = value;
     return true;

@@ -39,7 +39,7 @@ export function descendingNumbers(): (number: number) => Uint8Array {
 
 const ascending: Buffer = Buffer.from(descendingKey([0]).map((byte) => ~byte));
 
-/** Writes `descendingKey([value])` as an element of a tuple, and returns the position after it. A date must be valid. */
+/** Writes `descendingKey([value])` as an element of a tuple, and returns the position after it. A date must be valid, and have no finer digits. */
 export function writeDescendingNumber(bytes: Buffer, start: number, value: number | Date): number {
   writeNumber(ascending, 2, typeof value === "number" ? value : value.getTime());
   if (typeof value !== "number") ascending[2] = tagDate;

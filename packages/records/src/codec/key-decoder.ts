@@ -7,6 +7,7 @@ import {
   bigintShortMax,
   bigintZero,
   escapedZero,
+  markTemporal,
   tagBigint,
   tagBytes,
   tagDate,
@@ -21,6 +22,7 @@ import {
 } from "./key-tags.js";
 import { magnitudeAt } from "./magnitudes.js";
 import { latin1Slice, utf8Slice } from "./native-text.js";
+import { timeKeyAt } from "./time-key.js";
 
 const doubleView = new Float64Array(1);
 const wordView = new Uint32Array(doubleView.buffer);
@@ -56,7 +58,7 @@ function readElement(bytes: Buffer, start: number, end: number, depth: number): 
     case tagNumber:
       return readNumber(bytes, end);
     case tagDate:
-      return new Date(readNumber(bytes, end));
+      return readTime(bytes, end);
     case tagBigint:
       return readBigint(bytes, end);
     case tagString: {
@@ -92,6 +94,15 @@ function readTuple(bytes: Buffer, end: number, depth: number): Key {
   if (position >= end) throw corrupt(position);
   position += 1;
   return tuple;
+}
+
+function readTime(bytes: Buffer, end: number): Key {
+  const ms = readNumber(bytes, end);
+  if (position === end || bytes[position]! < markTemporal) return new Date(ms);
+  const found = timeKeyAt(bytes, position, end, ms);
+  if (found === undefined) throw corrupt(position);
+  position = found[1];
+  return found[0] as Key;
 }
 
 function readNumber(bytes: Buffer, end: number): number {

@@ -9,7 +9,15 @@
  * Strings are UTF-8 generalised to lone surrogates (WTF-8), so that order is by code point and no two strings merge.
  */
 
-import { Decimal, FanfoldError, isByteArray, isDateObject } from "@fanfold/job";
+import {
+  asDate,
+  Decimal,
+  FanfoldError,
+  isByteArray,
+  isDateObject,
+  type TemporalTime,
+  timeKindOf,
+} from "@fanfold/job";
 import { keyBytesMax, keyDepthMax } from "../limits.js";
 import { decimalKey } from "./decimal-key.js";
 import {
@@ -31,6 +39,7 @@ import {
 import { copyMagnitude, loadMagnitude } from "./magnitudes.js";
 import { utf8Write } from "./native-text.js";
 import { copyBuffer } from "./small-buffers.js";
+import { finerBytesMax, temporalSuffixOf, writeFiner } from "./time-key.js";
 
 const doubleView = new Float64Array(1);
 /** A view of the same eight bytes as two 32-bit words. The low word is first on every platform that Node runs on today. */
@@ -121,7 +130,7 @@ export class KeyEncoder {
         this.#writeString(key, depth > 0);
         return;
       case "number":
-        this.#writeNumber(tagNumber, key);
+        this.#writeNumber(key);
         return;
       case "boolean":
         this.#put(key ? tagTrue : tagFalse);
@@ -140,10 +149,8 @@ export class KeyEncoder {
       this.#put(tagNull);
     } else if (Array.isArray(key)) {
       this.#writeTuple(key, depth, path);
-    } else if (isDateObject(key)) {
-      const time = key.getTime();
-      if (Number.isNaN(time)) throw unsupported("an invalid Date", path);
-      this.#writeNumber(tagDate, time);
+    } else if (isDateObject(key) || timeKindOf(key)) {
+      this.#writeTime(key as Date | TemporalTime, path);
     } else if (isByteArray(key)) {
       this.#put(tagBytes);
       this.#writeBytes(key, depth > 0);
@@ -166,10 +173,18 @@ export class KeyEncoder {
     this.#put(tagEnd);
   }
 
-  #writeNumber(tag: number, value: number): void {
+  #writeNumber(value: number): void {
     this.#reserve(numberBytes);
     this.length = writeNumber(this.bytes, this.length, value);
-    this.bytes[this.length - numberBytes] = tag;
+  }
+
+  #writeTime(time: Date | TemporalTime, path: number[]): void {
+    const [date, kind] = [asDate(time)!, timeKindOf(time)];
+    if (Number.isNaN(date.getTime())) throw unsupported("an invalid Date", path);
+    const suffix = kind === undefined ? "" : temporalSuffixOf(time as TemporalTime, kind);
+    this.#reserve(numberBytes + finerBytesMax + suffix.length);
+    this.length = writeOther(this.bytes, this.length, date);
+    for (let i = 0; i < suffix.length; i++) this.bytes[this.length++] = suffix.charCodeAt(i);
   }
 
   /**
@@ -280,7 +295,7 @@ export function writePart(
   }
   if (typeof part === "bigint") return writeBigint(bytes, at, part, limit);
   if (isByteArray(part)) return isInTuple ? writeEscaped(bytes, at, part, limit) : 0;
-  return at + numberBytes < limit ? writeOther(bytes, at, part) : 0;
+  return at + numberBytes + finerBytesMax < limit ? writeOther(bytes, at, part) : 0;
 }
 
 /** Writes a string without its tag, in at most three bytes per UTF-16 unit and a terminator. */
@@ -344,7 +359,7 @@ function writeOther(bytes: Buffer, at: number, element: unknown): number {
   if (!isDateObject(element) || Number.isNaN(element.getTime())) return 0;
   writeNumber(bytes, at, element.getTime());
   bytes[at] = tagDate;
-  return at + numberBytes;
+  return writeFiner(bytes, at + numberBytes, element);
 }
 
 /**

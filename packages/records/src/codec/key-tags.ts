@@ -16,6 +16,10 @@ export const tagBytes = 0x09;
 export const tagTuple = 0x0a;
 export const tagDecimal = 0x0b;
 
+/** The bytes that begin the optional parts of a time; see `time-key.ts`. */
+export const markTemporal = 0xf0;
+export const markFiner = 0xf1;
+
 /**
  * The byte that is written after a zero byte of data within a tuple, to tell it from a terminator. It is greater
  * than every tag, so that the order is kept.

@@ -3,6 +3,7 @@
  * functions. Each returns the end of what it wrote, or -1 for a value that it leaves to those encoders.
  */
 
+import { columnTimeOf, isDatePrototype, isDayObject } from "@fanfold/job";
 import { copyBytes } from "./compare-bytes.js";
 import { writePart } from "./key-encoder.js";
 import { tagEnd, tagNull, tagString } from "./key-tags.js";
@@ -58,7 +59,7 @@ export function putValue(bytes: Buffer, view: DataView, at: number, value: unkno
   else if (typeof value === "boolean") bytes[at] = value ? tag.valueTrue : tag.valueFalse;
   else if (typeof value === "bigint") return putBigint(bytes, at, value);
   else
-    return Object.getPrototypeOf(value) === Date.prototype
+    return isDatePrototype(Object.getPrototypeOf(value))
       ? putDate(view, at, value as Date)
       : putNested(bytes, at, value);
   return at + 1;
@@ -91,9 +92,9 @@ function putNested(bytes: Buffer, at: number, value: unknown): number {
 }
 
 function putDate(view: DataView, at: number, value: Date): number {
-  const time = value.getTime();
+  const time = columnTimeOf(value);
   if (Number.isNaN(time)) return -1;
-  view.setUint8(at, tag.valueDate);
+  view.setUint8(at, isDayObject(value) ? tag.valueDay : tag.valueDate);
   view.setFloat64(at + 1, time, true);
   return at + 9;
 }

@@ -1,6 +1,15 @@
 /** Decodes the values that `ValueEncoder` has encoded, and rejects any other bytes. */
 
-import { Decimal, FanfoldError, KeyMap, rawJson } from "@fanfold/job";
+import {
+  Decimal,
+  dayAt,
+  FanfoldError,
+  fineTimeAt,
+  KeyMap,
+  rawJson,
+  temporalKinds,
+  timeAt,
+} from "@fanfold/job";
 import { valueDepthMax } from "../limits.js";
 import { magnitudeAt } from "./magnitudes.js";
 import { latin1Slice, ucs2Slice, utf8Slice } from "./native-text.js";
@@ -154,7 +163,7 @@ function readScalar(bytes: Buffer, head: number): unknown {
     case tag.valueNegativeBigint:
       return -readBigint(bytes);
     case tag.valueDate:
-      return new Date(readDouble(bytes));
+      return timeAt(readDouble(bytes));
     case tag.valueArrayBuffer:
       return readBytes(bytes);
     case tag.valueView:
@@ -199,6 +208,12 @@ function readContainer(bytes: Buffer, head: number, depth: number): unknown {
       if (typeof units !== "bigint" || scale < 0) throw corrupt();
       return new Decimal(units, scale);
     }
+    case tag.valueDay:
+      return dayAt(readDouble(bytes));
+    case tag.valueFineTime:
+      return fineTimeAt(readDouble(bytes), readVarint(bytes));
+    case tag.valueTemporal:
+      return readTemporal(bytes);
     case tag.valueRegExp:
       return readRegExp(bytes);
     case tag.valueRawJson:
@@ -207,6 +222,15 @@ function readContainer(bytes: Buffer, head: number, depth: number): unknown {
       return readError(bytes, depth);
     default:
       throw corrupt();
+  }
+}
+
+function readTemporal(bytes: Buffer): unknown {
+  const [kind, text] = [temporalKinds[readByte(bytes)], read(bytes, valueDepthMax)];
+  try {
+    return Temporal[kind!].from(text as string);
+  } catch {
+    throw corrupt();
   }
 }
 

@@ -6,7 +6,7 @@
  * instructions and no allocation.
  *
  * Supported: undefined, null, booleans, numbers (with -0 and NaN), bigints, strings (with lone surrogates),
- * dates (also invalid), ArrayBuffer, Buffer, typed arrays and DataView, arrays (holes become undefined),
+ * dates (also invalid), Temporal values, ArrayBuffer, Buffer, typed arrays and DataView, arrays (holes become undefined),
  * plain and null-prototype objects (own enumerable string keys, in order), Map, Set, RegExp, Decimal, raw JSON, and the
  * built-in errors (class, message, cause). An object that is referenced twice is decoded as two objects. For class
  * instances, see `stored-instance.ts`. Anything else is rejected, with its path.
@@ -14,12 +14,18 @@
 
 import {
   builtInNameOf,
+  columnTimeOf,
   Decimal,
   FanfoldError,
+  finerNanosOf,
+  isDatePrototype,
+  isDayObject,
   isErrorObject,
   isInstanceCopy,
   isRawJson,
   KeyMap,
+  temporalKindOf,
+  temporalKinds,
 } from "@fanfold/job";
 import { valueBytesMax, valueDepthMax } from "../limits.js";
 import { copyBytes } from "./compare-bytes.js";
@@ -56,8 +62,10 @@ export class ValueEncoder {
   readonly #path: (string | number)[] = [];
   readonly #bufferClass: number;
   #takesInstances = true;
+  /** Set to leave out the digits of times below a millisecond. */
+  cutsTimes = false;
 
-  /** @param bufferClass 0 encodes for a hash, in which a `Buffer` is a plain `Uint8Array`, and raw JSON a bare object */
+  /** @param bufferClass 0 encodes for a hash, in which a `Buffer` is a plain `Uint8Array`, a day a plain `Date`, and raw JSON a bare object */
   constructor(bufferClass: number = tag.bufferClass) {
     this.#bufferClass = bufferClass;
   }
@@ -279,7 +287,7 @@ export class ValueEncoder {
       } else this.#writeFields(tag.valueBareObject, value, depth);
       return;
     }
-    if (prototype === Date.prototype) this.#writeDate(value as Date);
+    if (isDatePrototype(prototype)) this.#writeDate(value as Date);
     else if (isPlainPrototype(prototype)) this.#writeFields(tag.valueObject, value, depth);
     else this.#writeBuiltIn(value, prototype, depth);
   }
@@ -341,13 +349,29 @@ export class ValueEncoder {
   }
 
   #writeDate(date: Date): void {
+    const time = this.cutsTimes ? date.getTime() : columnTimeOf(date);
+    const isFine = Number.isNaN(time) && !Number.isNaN(date.getTime());
+    const head = isFine
+      ? tag.valueFineTime
+      : this.#bufferClass !== 0 && isDayObject(date)
+        ? tag.valueDay
+        : tag.valueDate;
     this.#reserve(numberBytesMax);
-    this.length = putDouble(this.bytes, this.length, tag.valueDate, date.getTime());
+    this.length = putDouble(this.bytes, this.length, head, isFine ? date.getTime() : time);
+    if (isFine) this.#writeVarint(finerNanosOf(date));
   }
 
   #writeBuiltIn(value: object, prototype: object, depth: number): void {
-    const kind = value instanceof Decimal || ArrayBuffer.isView(value) ? undefined : builtInNameOf(prototype);
-    if (value instanceof Decimal) {
+    const temporal = temporalKindOf(value);
+    const kind =
+      temporal || value instanceof Decimal || ArrayBuffer.isView(value)
+        ? undefined
+        : builtInNameOf(prototype);
+    if (temporal !== undefined) {
+      this.#put(tag.valueTemporal);
+      this.#put(temporalKinds.indexOf(temporal));
+      this.#writeString(String(value));
+    } else if (value instanceof Decimal) {
       this.#put(tag.valueDecimal);
       this.#writeVarint(value.scale);
       this.#writeBigint(value.units);

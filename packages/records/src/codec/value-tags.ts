@@ -18,6 +18,7 @@ export const valueAscii = 0x09;
 export const valueUtf8 = 0x0a;
 /** The tag of any other string, which is stored as little-endian UTF-16. */
 export const valueUtf16 = 0x0b;
+/** The tag of a `Date`. Its `columnTimeOf` follows as a double. */
 export const valueDate = 0x0c;
 export const valueArrayBuffer = 0x0d;
 /** The tag of a typed array or `DataView`. It is followed by the index of its class in `viewClasses`, the byte count and the bytes. */
@@ -37,6 +38,12 @@ export const valueDecimal = 0x17;
 export const valueInstance = 0x18;
 /** The tag of a result of `JSON.rawJSON()`. Its text follows as an encoded string. */
 export const valueRawJson = 0x19;
+/** The tag of a day. Its milliseconds follow as a double. */
+export const valueDay = 0x1a;
+/** The tag of a time that a double cannot hold. Its milliseconds follow as a double, and its finer nanoseconds as a varint. */
+export const valueFineTime = 0x1b;
+/** The tag of a Temporal value. It is followed by its index in `temporalKinds`, and its text as an encoded string. */
+export const valueTemporal = 0x1c;
 /** The first byte of a group's encoded aggregator states. No encoded value begins with it. */
 export const statesMark = 0x1f;
 /** The base tag of Latin-1 strings of up to 31 characters. The string's length is added to it. */

@@ -2,7 +2,15 @@
  * Copies plain data. A copy equals what decoding the encoded value would give, and shares nothing that can be modified
  * with the original. It takes primitives, dates, arrays and plain objects, and leaves all else to the encoder.
  */
-import { fieldCode, generated, isInstanceCopy, literalCode, setField } from "@fanfold/job";
+import {
+  copyOfDate,
+  fieldCode,
+  generated,
+  isDatePrototype,
+  isInstanceCopy,
+  literalCode,
+  setField,
+} from "@fanfold/job";
 import { isPlainPrototype } from "../codec/plain-prototypes.js";
 import { FieldShapes } from "./field-shapes.js";
 
@@ -60,10 +68,10 @@ export class PlainCopier {
     if (depth === depthMax || this.bytes > this.#bytesMax) this.hasFailed = true;
     if (this.hasFailed) return undefined;
     if (Array.isArray(value)) return this.#array(value, depth + 1);
-    const prototype: unknown = Object.getPrototypeOf(value);
-    if (prototype === Date.prototype) {
+    const prototype = Object.getPrototypeOf(value) as object | null;
+    if (prototype !== Object.prototype && isDatePrototype(prototype)) {
       this.bytes += sizeOf.date;
-      return new Date((value as Date).getTime());
+      return copyOfDate(value as Date);
     }
     if (prototype === Object.prototype ? !isInstanceCopy(value) : prototype && isPlainPrototype(prototype))
       return this.#copierOf(value)(value, depth + 1);

@@ -6,8 +6,8 @@ import { generated, literalCode } from "@fanfold/job";
 import { putInteger, putNumber } from "../codec/number-values.js";
 import { partBytesMax, putText, putValue } from "../codec/short-parts.js";
 import { copyWords, Utf8Texts, viewOf } from "../codec/utf8-texts.js";
-import { valueDate, valueDouble, valueNull, valueUndefined } from "../codec/value-tags.js";
-import { type Column, valueAt } from "../columns.js";
+import { valueDate, valueDay, valueDouble, valueNull, valueUndefined } from "../codec/value-tags.js";
+import { type Column, holdsDates, valueAt } from "../columns.js";
 import { type FieldHead, headsOf } from "./field-heads.js";
 
 const entriesMax = 1024;
@@ -42,7 +42,7 @@ class Field {
     this.values = values as ArrayLike<unknown>;
     this.length = values.length;
     this.missing = hasNulls ? valueNull : valueUndefined;
-    this.isTime = holds === "times";
+    this.isTime = holdsDates(holds);
     this.texts = values instanceof Utf8Texts ? values : undefined;
     this.doubles = values instanceof Float64Array ? values : undefined;
     this.integers = values instanceof Int32Array && !this.isTime ? values : undefined;
@@ -137,12 +137,10 @@ function putAny(bytes: Buffer, view: DataView, at: number, value: unknown): numb
 /** It reads the number itself, because V8 would allocate it as an argument. */
 function putDoubleAt(bytes: Buffer, view: DataView, at: number, field: Field, index: number): number {
   const value = field.doubles![index]!;
-  const isUsual = field.isTime
-    ? Math.abs(value) <= 8.64e15 && Math.floor(value) === value
-    : !Number.isNaN(value);
+  const isUsual = field.isTime ? Math.abs(value) <= 8.64e15 : !Number.isNaN(value);
   if (!isUsual || Object.is(value, -0)) return putAny(bytes, view, at, valueAt(field.column, index));
   if (!field.isTime && (value | 0) === value) return putInteger(bytes, at, value | 0);
-  bytes[at] = field.isTime ? valueDate : valueDouble;
+  bytes[at] = !field.isTime ? valueDouble : field.column.holds === "days" ? valueDay : valueDate;
   view.setFloat64(at + 1, value, true);
   return at + 9;
 }
