@@ -2,10 +2,11 @@
  * Writes rows as CSV, TSV or JSON lines directly into a byte buffer. Ordinary numbers, dates and strings need no
  * intermediate string, also within nested JSON; the format supplies the text of all other values.
  */
-import { isDateObject } from "@fanfold/job";
+import { dayAt, isDateObject, isDayObject, timeAt } from "@fanfold/job";
 import {
   type Column,
   copyWords,
+  holdsDates,
   isPlainPrototype,
   numberTextMax,
   putNumberText,
@@ -128,13 +129,14 @@ export class LineWriter {
       texts: values instanceof Utf8Texts ? values : undefined,
       doubles: values instanceof Float64Array ? values : undefined,
       length: values.length,
-      isTime: holds === "times",
+      isTime: holdsDates(holds),
+      isDay: holds === "days",
     }));
     let at = this.#end;
     for (let row = 0; row < count; row++) {
       const start = at;
       for (let n = 0; n < columns.length && at >= 0; n++) {
-        const { values, texts, doubles, length, indices, isTime } = columns[n]!;
+        const { values, texts, doubles, length, indices, isTime, isDay } = columns[n]!;
         const index = indices === undefined ? row : indices[row]!;
         const end = texts === undefined ? -1 : this.#putText(texts, index, n, at);
         if (end >= 0 || index >= length) {
@@ -142,7 +144,8 @@ export class LineWriter {
           continue;
         }
         const value = texts?.at(index) ?? doubles?.[index] ?? (values as ArrayLike<unknown>)[index];
-        if (isTime && value !== undefined) at = this.#putTime(value as number, n, this.#putFrame(n, at));
+        if (isTime && value !== undefined)
+          at = this.#putTime(value as number, isDay, n, this.#putFrame(n, at));
         else at = this.#putCell(value, n, at);
       }
       at = this.#endLine(start, at);
@@ -220,7 +223,7 @@ export class LineWriter {
     if (typeof value === "number") end = putNumberText(this.#bytes, at, value);
     else if (typeof value === "string" && value.length <= loopedCharsMax && this.#format.isOrdinary(value))
       end = this.#putString(value, at);
-    else if (isPlainDate(value)) return this.#putTime((value as Date).getTime(), n, at);
+    else if (isPlainDate(value)) return this.#putTime((value as Date).getTime(), isDayObject(value), n, at);
     else if (typeof value === "object" && value !== null && this.#format.nestsJson && !isDateObject(value))
       return this.#putNested(value, at);
     return end < 0 ? this.#putOther(value, n, at) : end;
@@ -281,12 +284,12 @@ export class LineWriter {
     return at + 1;
   }
 
-  #putTime(time: number, n: number, at: number): number {
+  #putTime(time: number, isDay: boolean, n: number, at: number): number {
     const { quotesStrings } = this.#format;
     const form = this.#forms[n];
     const isIso = this.#hasPlainTimes && (form === "usual" || (form === "days" && time % msPerDay === 0));
     let end = isIso ? putTime(this.#bytes, quotesStrings ? at + 1 : at, time) : -1;
-    if (end < 0) return this.#putOther(new Date(time), n, at);
+    if (end < 0) return this.#putOther(isDay ? dayAt(time) : timeAt(time), n, at);
     if (form === "days") end -= "T00:00:00.000Z".length;
     if (!quotesStrings) return end;
     this.#bytes[at] = 0x22;

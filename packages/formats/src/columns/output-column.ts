@@ -7,7 +7,7 @@
 
 import { deserialize, serialize } from "node:v8";
 import { type ColumnSpec, hasDecimal, isSwitchedOff, notePath, copyOf as plainCopy } from "@fanfold/job";
-import { type Column, storedAt, Utf8Texts } from "@fanfold/records";
+import { type Column, holdsDates, storedAt, Utf8Texts } from "@fanfold/records";
 import type { SpilledPart, SpillFile } from "@fanfold/stores";
 import { msPerDay } from "../values/whole-days.js";
 import {
@@ -205,7 +205,7 @@ export class OutputColumn {
     const { values, indices, holds } = column;
     const isNumeric = values instanceof Float64Array || values instanceof Int32Array;
     const { testName, spec } = this;
-    if (holds === "times") return sizeOfTimes(column, { from, to }, testName, spec.isOptional);
+    if (holdsDates(holds)) return sizeOfTimes(column, { from, to }, testName, spec.isOptional);
     if (holds === "any" && this.buffer instanceof NestedBuffer)
       return this.#sizeOfNestedRows(column, { from, to });
     if (testName === "string" && values instanceof Utf8Texts)

@@ -7,7 +7,7 @@
 
 import { writeFileSync } from "node:fs";
 import { type ColumnSpec, isInferred, isMapObject, ownField } from "@fanfold/job";
-import { type ColumnBatch, rowReader, valueAt } from "@fanfold/records";
+import { type ColumnBatch, holdsDates, rowReader, valueAt } from "@fanfold/records";
 import { outputError } from "@fanfold/stores";
 import { isExactInteger } from "../values/whole-numbers.js";
 import { testNameOf, tests } from "./buffer-kinds.js";
@@ -167,7 +167,7 @@ export class RowSchema {
       const fitting =
         holds === "texts"
           ? ["string"]
-          : holds === "times"
+          : holdsDates(holds)
             ? ["timestamp"]
             : values instanceof Int32Array
               ? ["int32", "number"]

@@ -6,10 +6,10 @@ import { msPerDay } from "./whole-days.js";
 
 const yearTenThousand = Date.UTC(10_000, 0);
 
-/** Writes a time as `toISOString()` does, and returns the position after it. Returns -1 outside the years 1970 to 9999. */
+/** Writes a time as `toISOString()` does, and returns the position after it. Returns -1 outside the years 1970 to 9999, and for a fraction of a millisecond. */
 export function putTime(bytes: Uint8Array, at: number, time: number): number {
-  if (!(time >= 0 && time < yearTenThousand)) return -1;
-  const days = (Math.floor(time) / msPerDay) | 0;
+  if (!(time >= 0 && time < yearTenThousand && Math.floor(time) === time)) return -1;
+  const days = (time / msPerDay) | 0;
   const ms = (time - days * msPerDay) | 0;
   // Howard Hinnant's `civil_from_days`: an era has 400 years, which begin in March.
   const era = ((days + 719_468) / 146_097) | 0;
