@@ -1,4 +1,5 @@
 /** A value reaches its column or its job as it is, or there is a warning or an error. `psql` says what a column holds. */
+import { struct } from "fanfold";
 import { postgres } from "fanfold/postgres";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { itEach } from "../tags.js";
@@ -234,13 +235,31 @@ describe.skipIf(!hasPostgres)("a value that is written", () => {
 });
 
 describe.skipIf(!hasPostgres)("a source", () => {
-  it("drops microseconds with a warning where the job declares a timestamp", async () => {
+  it("gives days, times with microseconds, and Temporal values", async () => {
     const warnings = collectWarnings();
-    const query = "SELECT timestamptz '2026-01-01 00:00:00.001999Z' AS at";
-    expect(await rowsOf(postgres({ query, fields: { at: "timestamp" } }))).toEqual([
-      { at: new Date("2026-01-01T00:00:00.001Z") },
+    const query = `SELECT at, day, at AS instant, day AS plain, ARRAY[day] AS list, jsonb_build_object('at', at, 'day', day) AS parts
+      FROM (VALUES (timestamptz '2026-01-01 00:00:00.001999Z', date '2026-03-02')) AS t (at, day)`;
+    const parts = struct({ at: "instant", day: "date" });
+    const fields = {
+      at: "timestamp",
+      day: "date",
+      instant: "instant",
+      plain: "plain_date",
+      list: "plain_date[]",
+      parts,
+    } as const;
+    const shown = (value: unknown): unknown =>
+      value instanceof Date
+        ? `Date ${String(value).length === 10 ? value : value.toISOString()}`
+        : Symbol.toStringTag in Object(value)
+          ? `${Reflect.get(Object(value), Symbol.toStringTag)} ${value}`
+          : Object.values(Object(value)).map(shown);
+    const [at, day] = ["2026-01-01T00:00:00.001999Z", "2026-03-02"];
+    const [instant, plain] = [`Temporal.Instant ${at}`, `Temporal.PlainDate ${day}`];
+    expect(shown(await rowsOf(postgres({ query, fields })))).toEqual([
+      [`Date ${at}`, `Date ${day}`, instant, plain, [plain], [instant, `Date ${day}`]],
     ]);
-    expect(warnings).toEqual([expect.stringContaining('declare it as "timestamp_us"')]);
+    expect(warnings).toEqual([]);
   });
 
   it("keeps all digits of exact times and decimals", async () => {

@@ -16,7 +16,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { compile } from "../../packages/dataflow/dist/index.js";
 import { temporaryFolder } from "../../packages/formats/test/files.js";
 import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
-import { conditionsText } from "../../packages/job/dist/index.js";
+import { asDate, conditionsText } from "../../packages/job/dist/index.js";
 import { adviceOn, knownRules, pipelineOfChains, planOf } from "../../packages/planner/dist/index.js";
 import { sweep } from "../sweeps.js";
 import { type FileRunOptions, runOnFiles } from "./run-on-files.js";
@@ -33,6 +33,9 @@ const fields = {
   at: "timestamp?",
   us: "timestamp_us?",
   paid: "boolean?",
+  ns: "timestamp",
+  instant: "instant",
+  plain: "plain_date",
 } as const;
 
 const helpers = `const dayMs = 24 * 3600 * 1000; let calls = 0;
@@ -52,9 +55,12 @@ function pipelineOf(
   return { pipeline: definePipeline({ name: "p", inputs: { rows: input as never }, plan }), bundle };
 }
 
+const since = Temporal.Instant.from("2026-03-01T10:00:00.000002Z");
+const timeParams = { since, fine: asDate(since) };
+
 function conditionsIn(body: string): string {
   const { pipeline, bundle } = pipelineOf(body);
-  const params = { n: 3, day: "2026-03-01", local: "2026-03-01T10:00", nested: { n: 1 } };
+  const params = { n: 3, day: "2026-03-01", local: "2026-03-01T10:00", nested: { n: 1 }, ...timeParams };
   return conditionsText(
     planOf(compile(pipeline, params).pipeline!, { bundle }).stages[0]!.steps!.where ?? [],
   );
@@ -77,6 +83,22 @@ describe("the conditions of a filter", () => {
     ["const d = twoBack(params.day);", "(r) => r.day >= d", "day >= 2026-02-27T00:00:00.000Z"],
     ["const { day = 'x' } = params;", "(r) => r.text === day.replace(/-/g, '')", 'text === "20260301"'],
     ["", "(r) => r.n === Number(params.day.split('-')[1]) + 1", "n === 4"],
+    ["", "(r) => r.at < params.fine", "at < 2026-03-01T10:00:00.000002Z"],
+    [
+      "",
+      "(r) => Temporal.Instant.compare(r.instant, params.since) >= 0",
+      "instant >= 2026-03-01T10:00:00.000002Z",
+    ],
+    [
+      "",
+      "(r) => 0 < Temporal.PlainDate.compare(params.day, r.plain) && r.n > 1",
+      "plain < 2026-03-01T00:00:00.000Z and n > 1",
+    ],
+    [
+      "const d = Temporal.PlainDate.from(params.day);",
+      "({ plain }) => d.equals(plain)",
+      "plain === 2026-03-01T00:00:00.000Z",
+    ],
   ])("are found in %s %s", (before, filter, expected) => {
     expect(conditionsIn(`${before} return { out: rows.filter(${filter}) };`)).toBe(expected);
   });
@@ -84,6 +106,14 @@ describe("the conditions of a filter", () => {
   it.each([
     ["", "(r) => r.n > 1 || r.x > 1"],
     ["", "(r) => r.n !== 1"],
+    ["", "(r) => r.instant > 1 && r.n > 1"],
+    ["", "(r) => !r.plain.equals(params.day)"],
+    ["", "(r) => r.plain.equals(params.day) === false"],
+    ["", "(r) => Temporal.PlainDate.compare(r.plain, params.day)"],
+    ["", "(r) => Temporal.PlainDate.compare(r.plain, params.day) < 1"],
+    ["", "(r) => Temporal.Instant.compare(r.plain, params.since) > 0 && r.n > 1"],
+    ["", "(r) => Temporal.Instant.compare(r.instant, params.local) > 0 && r.n > 1"],
+    ["const Temporal = {};", "(r) => Temporal.Instant.compare(r.instant, params.since) > 0"],
     ["", "(r) => r.n == '1'"],
     ["", "(r) => r.text < '\\uffff'"],
     ["", "(r) => r.text.length > 1 && r.n > 1"],
@@ -164,11 +194,13 @@ def answer(dir):
         return pa.array([random.choice([own, own, own, random.choice(pool)]) for own in random.choices(pool, k=40) for _ in range(3)], type)
     floats = [float("nan"), float("-inf"), -0.0, 0.0, 0.1, 1.5, 3.0]
     micros = [-1001, -1, 0, 999, 1000, 1001, 86400000000]
+    nanos = [1767225600 * 10**9 + n for n in [-1, 0, 1, 999, 1000, 999999, 10**6]]
     table = pa.table({
         "text": runs(["a", "ab", "b", "\u00e9", "\ufeffa", "\uff5e", "\U0001f600", "b" * 5000], pa.string()),
         "n": runs([-2, 0, 1, 3], pa.int32()), "x": runs(floats, pa.float64()), "f": runs(floats, pa.float32()),
         "id": runs([-1, 3, 2**53, 2**53 + 1], pa.int64()), "day": runs([-1, 0, 1], pa.date32(), False),
-        "at": runs(micros, pa.timestamp("us", "UTC")), "us": runs(micros, pa.timestamp("us", "UTC")), "paid": runs([True, False], pa.bool_())})
+        "at": runs(micros, pa.timestamp("us", "UTC")), "us": runs(micros, pa.timestamp("us", "UTC")), "paid": runs([True, False], pa.bool_()),
+        "ns": runs(nanos, pa.timestamp("ns", "UTC"), False), "instant": runs(nanos, pa.timestamp("ns", "UTC"), False), "plain": runs([-1, 0, 1], pa.date32(), False)})
     pq.write_table(table, dir + "/mixed.parquet", row_group_size=3)
     pq.write_to_dataset(table, dir + "/mixed", partition_cols=["day", "n"], row_group_size=6, use_threads=False)
     days = [datetime.date(2026, 1, 1) + datetime.timedelta(day) for day in range(365) for _ in range(2000)]
@@ -198,7 +230,8 @@ const constants: Record<string, readonly string[]> = {
     id: numbers,
     day: times,
     "day.getTime()": ["0", "86400000"],
-    at: times,
+    at: [...times, "-0.5", "0.5", "1.0005"],
+    ns: ["1767225600000", "1767225600000.5", "1767225600001"],
   },
   us: ["-1001n", "-1n", "0n", "999n", "1001n", "1000"],
   paid: ["true", "false"],
@@ -216,9 +249,28 @@ const comparison = fc
         isFlipped ? `${value} ${is} r.${field}` : `r.${field} ${is} ${value}`,
       ),
   );
+const instants = ["", ".000000001", ".000001", ".000999999", ".001"].map(
+  (digits) => `'2026-01-01T00:00:00${digits}Z'`,
+);
+const temporalComparisons = [
+  ...instants.map((value) => ["Instant", "r.instant", value]),
+  ["PlainDate", "r.plain", "'1970-01-01'"],
+].flatMap(([kind, field, value]) => [
+  `${field}.equals(${value})`,
+  ...["===", "<", "<=", ">", ">="].flatMap((is) => [
+    `Temporal.${kind}.compare(${field}, ${value}) ${is} 0`,
+    `Temporal.${kind}.compare(${value}, ${field}) ${is} 0`,
+  ]),
+]);
 const filter = fc
   .tuple(
-    fc.array(comparison, { minLength: 1, maxLength: 2 }),
+    fc.array(
+      fc.oneof(
+        { arbitrary: comparison, weight: 4 },
+        { arbitrary: fc.constantFrom(...temporalComparisons), weight: 1 },
+      ),
+      { minLength: 1, maxLength: 2 },
+    ),
     fc.constantFrom(" && ", " && ", " && ", " || "),
   )
   .map(([parts, and]) => `.filter((r) => ${parts.join(and)})`);
@@ -275,6 +327,19 @@ describe.skipIf(!hasPython(["pyarrow"], "skipping data"))("a filtered input", ()
       { numRuns: numRuns + examples.length, examples },
     );
     expect(skipping).toBeGreaterThan(numRuns / 3);
+  });
+
+  it.each([
+    "r.at > 0",
+    "r.ns >= 1767225600001",
+    "Temporal.Instant.compare(r.instant, '2026-01-01T00:00:00Z') > 0",
+    "Temporal.Instant.compare(r.instant, '2026-01-01T00:00:00.000000001Z') < 0",
+  ])("keeps the row groups that match %s only by digits below a millisecond", async (test) => {
+    const { pipeline } = pipelineOf(`return { out: rows.filter((r) => ${test}).map((r) => r.n) };`);
+    const [on, off] = [knownRules, withoutSkipping].map(
+      (rules) => () => runOnFiles(pipeline, [join(dir, "mixed.parquet")], dir, { rules }),
+    );
+    expect((await on!()).outputs).toEqual((await off!()).outputs);
   });
 
   const daily = parquet({ fields: { day: "string", note: "string" } });

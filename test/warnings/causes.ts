@@ -91,7 +91,7 @@ export const causes: Partial<Record<WarningCode, Cause>> = {
     files: { "a.csv": `n,m\n${lines(20, (n) => `${n * 70},1`)}soon,1\n7,1\n` },
     ...either('from("$/a.csv"…).orderBy("n")', "", ', guess({ nulls: ["soon"] })'),
   },
-  PRECISION_LOST: guessed("at,n\n2025-03-03T10:00:00.123456Z,1\n", '{ fields: { at: "string" } }'),
+  PRECISION_LOST: guessed("x,n\n0.12345678901234567891,1\n", '{ fields: { x: "string" } }'),
   VALUE_CHANGED: guessed("base,n\nT,1\nF,2\n", '{ fields: { base: "string" } }'),
   FIELD_MISSING: {
     files: { "a.csv": "Age,n\n30,1\n" },

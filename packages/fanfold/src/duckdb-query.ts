@@ -3,12 +3,15 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import type * as Api from "@duckdb/node-api";
 import {
+  asDate,
   type ColumnSpec,
+  calendarDayOf,
+  epochNanosOf,
   FanfoldError,
   isByteArray,
-  isDateObject,
   isInScript,
   type SourceFileContext,
+  timeKindOf,
 } from "@fanfold/job";
 import { columnOf, convertedTypes, type ResultColumns, refusal } from "./duckdb-columns.js";
 import type { DuckdbConnection, DuckdbOptions } from "./duckdb-options.js";
@@ -212,11 +215,7 @@ function bindingOf(session: Session, name: string, values: readonly unknown[]): 
   if (are("boolean")) return { type: api.BOOLEAN, convert: Boolean };
   if (are("number", "bigint")) return numberBinding(session, name, present as (number | bigint)[]);
   if (present.every((value) => isByteArray(value))) return { type: api.BLOB, convert: api.blobValue };
-  if (present.every((value) => isDateObject(value)))
-    return {
-      type: api.TIMESTAMPTZ,
-      convert: (date: Date) => api.timestampTZValue(BigInt(date.getTime()) * 1000n),
-    };
+  if (present.every((value) => asDate(value) !== undefined)) return timeBinding(session, present);
   if (!present.every(Array.isArray)) {
     const what = present.length === 1 ? "an object" : "objects or values of different types";
     throw refusal(`the parameter ${name} holds ${what}, which cannot be bound to $${name}`);
@@ -226,6 +225,16 @@ function bindingOf(session: Session, name: string, values: readonly unknown[]): 
     type: api.LIST(type),
     convert: (list: unknown[]) => api.listValue(Array.from(list, (each) => converted(each, convert))),
   };
+}
+
+/** Only a `TIMESTAMP_NS` has nanoseconds. It has no zone, and the session is in UTC. */
+function timeBinding({ api }: Session, values: readonly unknown[]): Binding {
+  const nanosOf = (value: unknown): bigint => epochNanosOf(asDate(value)!);
+  if (values.every((value) => timeKindOf(value) === "PlainDate"))
+    return { type: api.DATE, convert: (day) => api.dateValue(calendarDayOf(day)) };
+  return values.every((value) => nanosOf(value) % 1000n === 0n)
+    ? { type: api.TIMESTAMPTZ, convert: (time) => api.timestampTZValue(nanosOf(time) / 1000n) }
+    : { type: api.TIMESTAMP_NS, convert: (time) => api.timestampNanosValue(nanosOf(time)) };
 }
 
 function numberBinding(

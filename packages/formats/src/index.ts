@@ -71,7 +71,7 @@ export { createSinkFactory } from "./sink-factory.js";
 export { sourceFailed, withoutFunctions } from "./source-errors.js";
 export { type Beginning, TextStream } from "./text/text-stream.js";
 export { type CellOptions, cellValue, currencyIn, nullText, numberTextOf } from "./values/cell-values.js";
-export { DatePattern, readIso } from "./values/date-pattern.js";
+export { DatePattern, isoMoment } from "./values/date-pattern.js";
 export { patternsFitting } from "./values/date-values.js";
 export { isFields, jsonTextOf } from "./values/json-text.js";
 export { exactValue } from "./values/json-values.js";

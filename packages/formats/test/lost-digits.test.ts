@@ -66,36 +66,43 @@ it("a large double that jsonLines() has written is read back as that number", as
 
 describe("digits below a millisecond", () => {
   const fields = { at: "timestamp" } as const;
-  const cut = /^[^\n]*"at" has times with microseconds[^\n]*"string" \[PRECISION_LOST\]$/;
+  const asJson = async (reader: ReaderSpec, path: string, limits?: RecordSourceLimits) =>
+    JSON.parse(JSON.stringify(await read(reader, path, limits)));
 
   it.each([
-    ["2031-01-02 03:04:05.678901", {}, cut],
-    ["2031-01-02T03:04:05.678000001Z", {}, cut],
-    ["02.01.2031 03:04:05.6789", { dateFormat: "dd.MM.yyyy HH:mm:ss.SSS" }, cut],
-    ["2031-01-02 03:04:05.678000", {}, /^$/],
-  ])("are reported once in text: %s", async (at, options, warning) => {
-    const expected = {
-      result: [0, 1].map(() => ({ at: new Date("2031-01-02T03:04:05.678Z") })),
-      warnings: expect.stringMatching(warning),
-    };
+    ["2031-01-02 03:04:05.678901", {}, "678901"],
+    ["2031-01-02 04:04:05.67801+01", {}, "678010"],
+    ["2031-01-02T03:04:05.678000001Z", {}, "678000001"],
+    ["02.01.2031 03:04:05.6789", { dateFormat: "dd.MM.yyyy HH:mm:ss.SSS" }, "678900"],
+    ["2031-01-02 03:04:05.678000000000", {}, "678"],
+  ])("are kept in text: %s", async (at, options, digits) => {
+    const expected = { result: [0, 1].map(() => ({ at: `2031-01-02T03:04:05.${digits}Z` })), warnings: "" };
     for (const skipsMalformed of [false, true]) {
       expect(
-        await read(csv({ fields, ...options }).reader, file(`at\n${at}\n${at}\n`), { skipsMalformed }),
+        await asJson(csv({ fields, ...options }).reader, file(`at\n${at}\n${at}\n`), { skipsMalformed }),
       ).toEqual(expected);
       expect(
-        await read(jsonLines({ fields, ...options }).reader, file(`{"at":"${at}"}\n`.repeat(2)), {
+        await asJson(jsonLines({ fields, ...options }).reader, file(`{"at":"${at}"}\n`.repeat(2)), {
           skipsMalformed,
         }),
       ).toEqual(expected);
     }
   });
 
-  it("are reported in the name of a folder", async () => {
+  it("are refused beyond nanoseconds", async () => {
+    await expect(
+      rowsIn(csv({ fields }).reader, file("at\n2031-01-02 03:04:05.0000000001\n")),
+    ).rejects.toThrow(/byte 3.*05\.0000000001.*finer than nanoseconds/);
+  });
+
+  it("are kept in the name of a folder", async () => {
     const partition = join(folder, "table", "at=2031-01-02 03%3A04%3A05.000007");
     mkdirSync(partition, { recursive: true });
     fileOf(partition, "part.csv", "n\n1\n");
     const { reader } = inFolders(["at"], csv({ fields: { ...fields, n: "int32" } }));
-    expect((await read(reader, join(folder, "table"))).warnings).toMatch(cut);
+    expect((await asJson(reader, join(folder, "table"))).result).toEqual([
+      { n: 1, at: "2031-01-02T03:04:05.000007Z" },
+    ]);
   });
 
   const python = pythonAnswers<object, unknown>(`
@@ -107,21 +114,21 @@ def answer(request):
     feather.write_feather(table, request["path"] + ".arrow")`);
 
   it.runIf(hasPython(["pyarrow"], "times in tables")).each([
-    ["us", -1, false, cut],
-    ["us", 2 ** 52 + 1, false, cut],
-    ["ns", 1000, false, cut],
-    ["us", 1, true, cut],
-    ["us", -7000, false, /^$/],
-    ["ns", 7_000_000, true, /^$/],
-  ])("are reported once in Parquet and Arrow: %s %d", async (unit, time, isList, warning) => {
+    ["us", -1, false, "1969-12-31T23:59:59.999999Z"],
+    ["us", 2 ** 52 + 1, false, "2112-09-17T23:53:47.370497Z"],
+    ["ns", -1, false, "1969-12-31T23:59:59.999999999Z"],
+    ["us", 1, true, "1970-01-01T00:00:00.000001Z"],
+    ["ns", 7_000_001, true, "1970-01-01T00:00:00.007000001Z"],
+  ])("are kept in Parquet and Arrow: %s %d", async (unit, time, isList, text) => {
     const stem = join(folder, `times-${files++}`);
     await python({ path: stem, unit, time, isList });
-    for (const format of [parquet, arrow]) {
-      const path = `${stem}.${format().reader.kind}`;
-      expect((await read(format().reader, path)).warnings).toMatch(warning);
-      expect((await read(format().reader, path, { columns: ["n"] })).warnings).toBe("");
-      const asText = format({ fields: { at: isList ? "string[]" : "string" } });
-      expect((await read(asText.reader, path)).warnings).toBe("");
-    }
+    const declarations = (["timestamp", "instant"] as const).map((type) => ({
+      at: isList ? (`${type}[]` as const) : type,
+    }));
+    for (const format of [parquet, arrow])
+      for (const { reader } of [format(), ...declarations.map((own) => format({ fields: own }))]) {
+        const { result, warnings } = await asJson(reader, `${stem}.${reader.kind}`);
+        expect([result[1].at, warnings]).toEqual([isList ? [text] : text, ""]);
+      }
   });
 });

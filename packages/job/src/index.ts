@@ -136,6 +136,7 @@ export { type ArrowOptions, arrow } from "./formats/arrow.js";
 export type { CompressionOption } from "./formats/compression.js";
 export { type CsvOptions, type CsvRow, csv } from "./formats/csv.js";
 export type { CsvReaderSpec, CsvWriterSpec } from "./formats/csv-spec.js";
+export { dateField } from "./formats/date-field.js";
 export {
   type DateColumn,
   type DateColumns,
@@ -218,7 +219,7 @@ export {
   tiedChangesProblem,
 } from "./formats/merge-options.js";
 export { type MessageBatch, type MessageFormat, recordPlace } from "./formats/messages.js";
-export { type Moment, type OnCut, secondsOfZone, timeOf } from "./formats/moment.js";
+export { dateOfMoment, isFinerThanNanos, type Moment, secondsOfZone, timeOf } from "./formats/moment.js";
 export {
   leavesOf,
   nestedValue,
@@ -256,6 +257,7 @@ export {
   type NestedSpec,
   nestingOf,
   optional,
+  scalarTypeText,
   struct,
   vector,
 } from "./formats/schema.js";
@@ -271,6 +273,7 @@ export {
 } from "./formats/text.js";
 export { isInProgram, range, values } from "./formats/values.js";
 export { type XlsxOptions, xlsx } from "./formats/xlsx.js";
+export { ZoneOffsets } from "./formats/zone-offsets.js";
 export { fieldCode, generated, literalCode } from "./generated.js";
 export { aggregatorOfField, hoistedField, withOwnFields, withoutHoistedFields } from "./hoisted-fields.js";
 export {

@@ -1,3 +1,5 @@
+import { timeAt } from "./values/dates.js";
+
 /** The part of an input that a stage needs. It is a hint: a reader may return more. */
 export interface ScanRequest {
   /** The fields that the stage uses. A reader may leave out others, unless that could hide a bad record. Default: all. */
@@ -25,7 +27,7 @@ export type FieldPath = readonly string[];
 export interface FieldCondition {
   readonly field: string;
   readonly is: Comparison;
-  /** The type of the constant. A `time` is in milliseconds since 1970. */
+  /** The type of the constant. A `time` is in milliseconds since 1970, and may have a fraction. */
   readonly type: (typeof conditionTypes)[number];
   /** The constant as text, because plans also travel as JSON. */
   readonly value: string;
@@ -39,7 +41,7 @@ export const conditionTypes = ["string", "number", "bigint", "boolean", "time"] 
 export function conditionsText(where: readonly FieldCondition[]): string {
   const textOf = ({ type, value }: FieldCondition): string => {
     if (type === "string") return JSON.stringify(value);
-    return type === "time" ? (new Date(Number(value)).toJSON() ?? value) : value;
+    return type === "time" ? (timeAt(Number(value)).toJSON() ?? value) : value;
   };
   return where.map((condition) => `${condition.field} ${condition.is} ${textOf(condition)}`).join(" and ");
 }

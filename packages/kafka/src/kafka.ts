@@ -1,8 +1,8 @@
 /** A Kafka topic as the input of a job. */
 import {
+  asDate,
   type DeclaredRecord,
   FanfoldError,
-  isDateObject,
   type JsonLinesOptions,
   jsonLines,
   type MessageFormat,
@@ -12,6 +12,7 @@ import {
   type SourceSpec,
   type SplitsContext,
   sourceColumns,
+  type TemporalTime,
   warned,
   warnJob,
 } from "@fanfold/job";
@@ -30,10 +31,10 @@ import {
 } from "./offset-ranges.js";
 import { type TopicSession, withTopic } from "./topic-session.js";
 
-export interface KafkaOptions extends Pick<JsonLinesOptions, "dateFormat" | "longNumbers"> {
+export interface KafkaOptions extends Pick<JsonLinesOptions, "dateFormat" | "timeZone" | "longNumbers"> {
   readonly topic: string;
   /** The time of the first message that a new load reads. Later runs ignore it. Default: the oldest message. */
-  readonly startAt?: Date | undefined;
+  readonly startAt?: Date | TemporalTime | undefined;
   /** The most offsets that one run reads, divided among the partitions. Default: no limit. */
   readonly maxMessages?: number | undefined;
   /** Goes on with a warning if the topic has lost messages or tombstones, or was made anew. Default: the run fails. */
@@ -71,6 +72,7 @@ const optionNames: OptionNames<GivenOptions> = {
   splits: ["minPartitions"],
   envPrefix: ["brokers", "bootstrapServers"],
   dateFormat: [],
+  timeZone: ["tz"],
   longNumbers: [],
 };
 
@@ -105,6 +107,7 @@ export function kafka(options: GivenOptions): Source<unknown> {
     topic,
     fields,
     dateFormat,
+    timeZone,
     longNumbers,
     as = "values",
     skipLost = false,
@@ -113,6 +116,7 @@ export function kafka(options: GivenOptions): Source<unknown> {
   const lines = jsonLines({
     ...(fields && { fields }),
     ...(dateFormat && { dateFormat }),
+    ...(timeZone !== undefined && { timeZone }),
     ...(longNumbers && { longNumbers }),
   });
   const json = lines.reader as NonNullable<MessageFormat["json"]>;
@@ -145,8 +149,8 @@ function problemOf({
     return 'topic must be the name of one topic: letters, digits, ".", "_" or "-"';
   if (!["values", "messages", "bytes"].includes(as)) return 'as must be "values", "messages" or "bytes"';
   if (as === "bytes" && fields !== undefined) return 'fields cannot be used with as: "bytes"';
-  if (startAt !== undefined && !(isDateObject(startAt) && startAt.getTime() >= 0))
-    return "startAt must be a Date, not before 1970";
+  if (startAt !== undefined && !((asDate(startAt)?.getTime() ?? -1) >= 0))
+    return "startAt must be a Date or a Temporal time, not before 1970";
   for (const [name, count] of Object.entries({ maxMessages, splits }))
     if (count !== undefined && !(Number.isSafeInteger(count) && count >= 1))
       return `${name} must be a whole number of at least 1`;
@@ -165,7 +169,9 @@ function listing(
   const begunOf = async (session: TopicSession, stable?: readonly number[]): Promise<number[]> => {
     if (startAt === undefined) return await session.offsets("start");
     const ends = stable ?? (await session.offsets("stable"));
-    return (await session.offsets(startAt)).map((offset, n) => (offset < 0 ? (ends[n] ?? 0) : offset));
+    return (await session.offsets(asDate(startAt)!)).map((offset, n) =>
+      offset < 0 ? (ends[n] ?? 0) : offset,
+    );
   };
   const tombstoneMsOf = async (session: TopicSession): Promise<number | undefined> =>
     reading.as === "values" ? undefined : await session.tombstoneMs();

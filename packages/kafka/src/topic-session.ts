@@ -3,7 +3,7 @@
  * is used, because the outputs keep the offsets.
  */
 import { setTimeout } from "node:timers/promises";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, finerNanosOf } from "@fanfold/job";
 import { brokerError, isAnswer, isTransient } from "./broker-errors.js";
 import { type Address, type BrokerSettings, brokerSettings } from "./broker-settings.js";
 import { type ClientPackage, type Connection, loadClient, type Metadata } from "./client-package.js";
@@ -113,7 +113,13 @@ export class TopicSession {
   }
 
   #listed(kind: OffsetKind): Promise<{ readonly offset: number; readonly epoch: number }[]> {
-    const timestamp = typeof kind === "object" ? BigInt(kind.getTime()) : kind === "start" ? -2n : -1n;
+    // Messages have whole milliseconds, so a finer time is rounded up.
+    const timestamp =
+      typeof kind === "object"
+        ? BigInt(kind.getTime() + Math.sign(finerNanosOf(kind)))
+        : kind === "start"
+          ? -2n
+          : -1n;
     return this.#fromLeaders(
       () => true,
       async (connection, own) => {

@@ -144,3 +144,34 @@ test("a word just after the sample makes only its own column text, with a warnin
   expect(rows.at(-1)).toEqual({ a: 4, b: "soon", c: 6 });
   expect(warnings).toEqual([expect.stringContaining('"soon"')]);
 });
+
+test.each(["csv", "jsonl"])("a guess of %s gives days, and times in the given zone", async (extension) => {
+  const row = {
+    day: "2026-03-02",
+    at: "2026-03-02 4:30:21.000001",
+    zoned: "2026-10-25T02:10:00+01:00[Europe/Berlin]",
+    own: "2.3.2026",
+  };
+  const text = extension === "csv" ? `${Object.keys(row)}\n${Object.values(row)}\n` : JSON.stringify(row);
+  const options = {
+    timeZone: "Asia/Tokyo",
+    fields: { own: "plain_date" },
+    dateFormat: { own: "d.M.yyyy" },
+  } as const;
+  const { rows, warnings } = await read(text, options, extension);
+  const [{ day, at, zoned, own }] = rows as [{ day: Date; at: Date; zoned: Date; own: Temporal.PlainDate }];
+  expect([`${day}`, at.toISOString(), zoned.toISOString(), own.dayOfYear, warnings]).toEqual([
+    "2026-03-02",
+    "2026-03-01T19:30:21.000001Z",
+    "2026-10-25T01:10:00.000Z",
+    61,
+    [],
+  ]);
+});
+
+test("a time may follow the days of the sample", async () => {
+  const days = Array.from({ length: 30_000 }, () => "2026-03-02");
+  const { rows } = await read(column(...days, "2026-03-02 10:00:00"), { timeZone: "Asia/Tokyo" });
+  const [last, late] = (rows as { v: Date }[]).slice(-2).map(({ v }) => v);
+  expect([`${last}`, late!.toISOString()]).toEqual(["2026-03-02", "2026-03-02T01:00:00.000Z"]);
+});

@@ -1,8 +1,7 @@
 /** Reads the values of partition columns, which the log has as text ("Partition Value Serialization"). */
 
-import type { Constant } from "@fanfold/formats";
-import { folderDate, msPerDay } from "@fanfold/formats";
-import { decimalOf, exactTimeOf, isDecimalType } from "@fanfold/job";
+import { type Constant, floorDivided, folderDate, msPerDay } from "@fanfold/formats";
+import { decimalOf, epochNanosOf, isDecimalType } from "@fanfold/job";
 import { type DeltaColumn, scalarTypeOf, typeText } from "./delta-schema.js";
 
 /**
@@ -45,11 +44,10 @@ function valuesOf(kind: string, text: string): ArrayLike<unknown> | undefined {
       return (kind === "number" ? Float64Array : Float32Array).of(value);
     }
     default: {
-      const ms = folderDate(text).getTime();
-      if (Number.isNaN(ms)) return undefined;
-      if (kind === "date") return Int32Array.of(Math.floor(ms / msPerDay));
-      const micros = exactTimeOf(ms, /\.(\d{1,6})/.exec(text)?.[1] ?? "", "timestamp_us");
-      return BigInt64Array.of(micros!);
+      const date = folderDate(text);
+      if (Number.isNaN(date.getTime())) return undefined;
+      if (kind === "date") return Int32Array.of(Math.floor(date.getTime() / msPerDay));
+      return BigInt64Array.of(floorDivided(epochNanosOf(date), 1000n));
     }
   }
 }

@@ -4,7 +4,7 @@
  */
 
 import { folderDate } from "@fanfold/formats";
-import type { Warn } from "@fanfold/job";
+import { type Warn, ZoneOffsets } from "@fanfold/job";
 import type { AddAction } from "../log/actions.js";
 import type { Snapshot } from "../log/snapshot.js";
 import type { DeltaColumn } from "./delta-schema.js";
@@ -43,17 +43,10 @@ export function inUtc(
 
 /** Returns a function from a local time to UTC, both in whole seconds and without a zone. */
 function converterOf(timeZone: string): (local: string) => string {
-  const known = new Map<string, string>();
-  const convert = (local: string): string => {
-    const date = folderDate(local);
-    if (Number.isNaN(date.getTime())) return local;
-    const time = date.toTemporalInstant().toZonedDateTimeISO("UTC").toPlainDateTime();
+  const zone = ZoneOffsets.of(timeZone)!;
+  return (local) => {
+    const ms = folderDate(local).getTime();
     // As in Spark, a time that a change of the clocks repeats or skips has the offset from before that change.
-    return time
-      .toZonedDateTime(timeZone, { disambiguation: "compatible" })
-      .toInstant()
-      .toString()
-      .slice(0, -1);
+    return Number.isNaN(ms) ? local : new Date(ms - zone.at(ms)).toISOString().replace(".000Z", "");
   };
-  return (local) => known.getOrInsertComputed(local, convert);
 }

@@ -143,15 +143,17 @@ describe("reading", () => {
   });
 
   it.each(["csv", "json", "parquet"])(
-    "guesses Dates for times with microseconds in %s, and warns about the cut",
+    "guesses Dates for times with microseconds in %s, and keeps all digits",
     async (format) => {
       const path = join(process.cwd(), `a.${format}`);
       await ask(`COPY (SELECT 1 AS id, TIMESTAMP '2026-01-01 10:00:00.123456' AS t) TO '${path}'`);
       const onWarning = vi.fn();
-      expect(await from(path).toArray({ onWarning })).toEqual([
-        { id: 1, t: new Date("2026-01-01T10:00:00.123Z") },
+      const [{ t }] = (await from(path).toArray({ onWarning })) as [{ t: Date }];
+      expect([t.getTime(), t.toISOString()]).toEqual([
+        Date.parse("2026-01-01T10:00:00.123Z"),
+        "2026-01-01T10:00:00.123456Z",
       ]);
-      expect(onWarning.mock.calls.join()).toMatch(/"timestamp_us"/);
+      expect(onWarning).not.toHaveBeenCalled();
     },
   );
 

@@ -14,7 +14,6 @@ import { batchRows, TableRows } from "../columns/table-rows.js";
 import { corrupt, unsupported } from "../file-errors.js";
 import type { FileLook, ReadContext } from "../format.js";
 import type { OpenInput } from "../open-input.js";
-import { cutTimesWarning } from "../values/cut-times.js";
 import { type ArrowInput, type Message, openArrow } from "./arrow-input.js";
 import { arrowLibrary } from "./arrow-library.js";
 import { type ArrowSchema, schemaOf } from "./arrow-schema.js";
@@ -36,7 +35,7 @@ export async function* arrowBatches(
   const warn = withPrefix(`${inputName(path)}: `, context.warn);
   const reservation = context.memory?.open();
   try {
-    const { rows, ...source } = await openTable(spec, input, { warn, reads: context.session.reads });
+    const { rows, ...source } = await openTable(spec, input, { warn });
     let row = await source.opened.rowsBefore();
     for await (const table of tablesOf(source)) {
       // The library decodes only whole batches, so there is no way to do with less.
@@ -83,15 +82,15 @@ interface BatchSource {
 async function openTable(
   spec: ArrowSpec,
   input: OpenInput,
-  purpose: "describe" | { readonly warn: Warn; readonly reads: readonly string[] | undefined },
+  purpose: "describe" | { readonly warn: Warn },
 ): Promise<BatchSource & { readonly rows: TableRows }> {
   const { path } = input.file.range;
-  const { warn, reads } = purpose === "describe" ? { warn: () => undefined, reads: undefined } : purpose;
+  const warn = purpose === "describe" ? () => undefined : purpose.warn;
   const opened = await openArrow(input);
   const library = await arrowLibrary();
   const schema = schemaOf(opened.schema, library);
   if (schema.endianness) throw unsupported(path, "is big-endian; write it again on a little-endian machine");
-  const stored = storedColumnsOf(schema.fields, library, path, (name) => cutTimesWarning(name, warn, reads));
+  const stored = storedColumnsOf(schema.fields, library, path);
   const index = pandasIndexOf(schema.metadata?.get("pandas"), stored);
   // Counting rows is slow, so it is skipped when the file is only described.
   const hasIndex =

@@ -22,6 +22,7 @@ import {
   keyText,
   numberIfHeld,
   ownBytes,
+  storedDayAt,
   timeText,
   uuidText,
 } from "../values/stored-values.js";
@@ -36,12 +37,10 @@ export const rawValues: ExtractionOptions = {
 /** Nanoseconds per unit, indexed by Arrow's TimeUnit. */
 const nanosOf: readonly bigint[] = [1_000_000_000n, 1_000_000n, 1000n, 1n];
 
-/** @param onCut returns the function to call when a time in a column loses digits */
 export function storedColumnsOf(
   fields: readonly Field[],
   { Type }: ArrowLibrary,
   path: string,
-  onCut: (column: string) => () => void,
 ): readonly StoredColumn[] {
   return distinctNames(fields.map(({ name }) => name ?? "")).map((name, index) => {
     const type = plainType(fields[index]!.type, Type);
@@ -56,8 +55,7 @@ export function storedColumnsOf(
       hasDecimals: hasType(type, Type, Type.Decimal),
       isInt64: type.typeId === Type.Int && type.bitWidth >= 64,
       conversion(asText, declared) {
-        if (!hasType(type, Type, Type.Union))
-          return conversionOf(fields[index]!, { Type, onCut: onCut(name), declared }, asText);
+        if (!hasType(type, Type, Type.Union)) return conversionOf(fields[index]!, { Type, declared }, asText);
         throw unsupported(
           path,
           `has a union in the column "${name}", which cannot be read; declare the other columns as fields`,
@@ -142,7 +140,6 @@ function nestedTypeOf(field: Field, Type: TypeIds): Omit<StoredPart, "name"> | u
 
 interface ColumnContext {
   readonly Type: TypeIds;
-  readonly onCut: () => void;
   /** The type that the job declares for the values, or for the elements of a list. */
   readonly declared: string | undefined;
 }
@@ -196,9 +193,9 @@ function storedConversion(type: DataType, context: ColumnContext, asText: AsText
             dateAt(ms as number)
               .toISOString()
               .split("T")[0]
-        : (ms) => dateAt(ms as number);
+        : (ms) => storedDayAt(ms as number);
     case Type.Timestamp:
-      return timestampConversion(nanosOf[type.unit]!, asText !== false, context.onCut);
+      return timestampConversion(nanosOf[type.unit]!, asText !== false);
     case Type.Time:
       return (raw) => timeText(BigInt(raw as number | bigint) * nanosOf[type.unit]!);
     case Type.Duration:
@@ -257,10 +254,10 @@ function wholeNumberOf(raw: unknown, isSigned: boolean): bigint {
   return isSigned ? BigInt.asIntN(raw.length * 8, value) : value;
 }
 
-function timestampConversion(unit: bigint, asText: boolean, onCut: () => void): Conversion {
+function timestampConversion(unit: bigint, asText: boolean): Conversion {
   if (asText) return (raw) => isoText((raw as bigint) * unit);
-  if (unit === 1000n) return (raw) => dateOfMicros(raw as bigint, onCut);
-  return (raw) => dateOfNanos((raw as bigint) * unit, onCut);
+  if (unit === 1000n) return (raw) => dateOfMicros(raw as bigint);
+  return (raw) => dateOfNanos((raw as bigint) * unit);
 }
 
 function secondsText(nanos: bigint): string {

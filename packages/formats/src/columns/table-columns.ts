@@ -22,7 +22,7 @@ export interface StoredCells {
 
 /** Converts many values at once and checks them against the declared type. */
 export interface BulkConversion {
-  readonly holds: "scalars" | "times";
+  readonly holds: "scalars" | "times" | "days";
   /** Set if strings are returned unchanged. */
   readonly keepsTexts?: true;
   /** Returns `undefined` if any value must take the slow path. */

@@ -42,7 +42,7 @@ export interface StoredColumn {
   type(): StoredType;
   /**
    * Returns the conversion of the column's values. It is called only for columns that are read. `asText`
-   * keeps all digits of times.
+   * gives times as text.
    */
   conversion(asText: AsText, declared?: ColumnSpec["type"]): Conversion;
   /**

@@ -1,8 +1,8 @@
 /** Uses the minimum and maximum of some rows to decide whether any of them can meet a condition. */
 import {
+  asDate,
   type ColumnSpec,
   type FieldCondition,
-  isDateObject,
   isDateType,
   isExactTime,
   unitsPerMs,
@@ -10,7 +10,7 @@ import {
 
 type Comparable = string | number | bigint | boolean;
 
-/** The range of a field's values, ignoring missing ones and `NaN`. A Date counts as its milliseconds. */
+/** The range of a field's values, ignoring missing ones and `NaN`. A time counts as its milliseconds: the minimum is whole, as `getTime()` is, and the maximum has the fraction that `>` sees. */
 export type Bounds = readonly [min: Comparable, max: Comparable];
 
 /** The bounds of a field. They are `none` if all values are missing, and undefined if nothing is known. */
@@ -24,6 +24,8 @@ export interface StoredBounds {
   readonly kind: "text" | "number" | "boolean" | "day" | "time";
   readonly min: unknown;
   readonly max: unknown;
+  /** How many units of a `time` make a millisecond. Default: 1000. */
+  readonly unitsPerMs?: number;
 }
 
 export function mayMatch(
@@ -47,12 +49,14 @@ function constantOf({ type, value }: FieldCondition): Comparable {
 /** Returns the bounds of rows that all have this value. */
 export function boundsOfValue(value: unknown): FieldBounds {
   if (value === undefined || value === null) return "none";
-  const own = isDateObject(value) ? value.getTime() : value;
-  return typeof own === "object" ? undefined : [own as Comparable, own as Comparable];
+  const date = asDate(value);
+  if (date !== undefined) return [date.getTime(), date.valueOf()];
+  return typeof value === "object" ? undefined : [value as Comparable, value as Comparable];
 }
 
 /** Returns the bounds of the values that a field reads from a column; undefined if reading them could change their order, or fail. */
-export function declaredBounds({ type }: ColumnSpec, { kind, min, max }: StoredBounds): Bounds | undefined {
+export function declaredBounds({ type }: ColumnSpec, stored: StoredBounds): Bounds | undefined {
+  const { kind, min, max } = stored;
   if (typeof min === "string" && typeof max === "string")
     // A bound that was truncated in the middle of a character is not valid.
     return kind === "text" && type === "string" && !(min + max).includes("\ufffd") ? [min, max] : undefined;
@@ -60,7 +64,7 @@ export function declaredBounds({ type }: ColumnSpec, { kind, min, max }: StoredB
     return type === "boolean" ? [min, max] : undefined;
   if (!isNumeric(min) || !isNumeric(max) || !(min <= max)) return undefined;
   if (kind === "number") return numberBounds(type, min, max);
-  return kind === "day" || kind === "time" ? timeBounds(type, kind, [Number(min), Number(max)]) : undefined;
+  return kind === "day" || kind === "time" ? timeBounds(type, stored, [Number(min), Number(max)]) : undefined;
 }
 
 function isNumeric(value: unknown): value is number | bigint {
@@ -80,12 +84,12 @@ const textDaysMs = { min: -62_167_219_200_000, max: 253_402_214_400_000 } as con
 
 function timeBounds(
   type: string,
-  kind: "day" | "time",
+  { kind, unitsPerMs: units = 1000 }: StoredBounds,
   [first, max]: readonly [number, number],
 ): Bounds | undefined {
   if (!Number.isSafeInteger(first) || !Number.isSafeInteger(max)) return undefined;
   const min = kind === "time" && first <= 0 ? first - 1 : first;
-  if (isDateType(type)) return [min, max];
+  if (isDateType(type)) return [min, kind === "day" ? max : max + (units - 1) / units];
   if (isExactTime(type)) return [BigInt(min) * unitsPerMs(type), BigInt(max + 1) * unitsPerMs(type) - 1n];
   if (type !== "string" || kind !== "day" || min < textDaysMs.min || max > textDaysMs.max) return undefined;
   return [new Date(min).toISOString().slice(0, 10), new Date(max).toISOString().slice(0, 10)];

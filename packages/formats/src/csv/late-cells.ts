@@ -30,7 +30,7 @@ import {
   numberTextOf,
 } from "../values/cell-values.js";
 import { readIso } from "../values/date-pattern.js";
-import { patternsFitting } from "../values/date-values.js";
+import { guessedDateValue, patternsFitting } from "../values/date-values.js";
 import { isOpenNumber } from "../values/open-numbers.js";
 import type { CsvDialect } from "./csv-rows.js";
 
@@ -194,7 +194,7 @@ export class LateCells {
     this.watches[index] = undefined;
   }
 
-  /** Whole numbers do not show the decimal separator, nor small ones that of thousands. */
+  /** Whole numbers do not show the decimal separator, nor small ones that of thousands, nor days that times may follow. */
   #inOtherNotation(text: string, index: number, problem: CellProblem): unknown {
     const [field, sampled, { cells, delimiter }] = [this.#fields[index]!, this.#sampled[index]!, this.#style];
     if (field.type === "number" && cells.decimal === undefined && !isAmbiguous(text)) {
@@ -204,6 +204,8 @@ export class LateCells {
         if (value !== refused) return value;
       }
     }
+    const date = field.type === "date" ? guessedDateValue(text, field) : undefined;
+    if (date !== undefined) return date;
     const others = isDateType(field.type) ? "dates" : field.type === "boolean" ? "booleans" : "numbers";
     throw problem(
       `the field ${JSON.stringify(field.name)} is ${quotedStart(text)}, unlike the ${others} in its first rows; ${adviceOn(text, field, sampled, cells)}to read the field as text, use ${declaring(field, "string?")}`,

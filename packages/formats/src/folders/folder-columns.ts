@@ -2,13 +2,19 @@
 
 import {
   type ColumnSpec,
+  columnTimeOf,
+  copyOfDate,
   Decimal,
+  dateField,
   FanfoldError,
   type FieldCondition,
   type FieldSpec,
   isDateObject,
+  isDayObject,
+  isTemporal,
   type ReaderSpec,
   readerFacts,
+  scalarTypeText,
   type WriterSpec,
 } from "@fanfold/job";
 import type { Column as BatchColumn, RecordBatch } from "@fanfold/records";
@@ -17,7 +23,6 @@ import { ColumnsBatch } from "../columns/table-columns.js";
 import { boundsOfValue, type FieldBounds, mayMatch } from "../columns/value-bounds.js";
 import { warnOnce } from "../reader-warning.js";
 import { cellValue, declaredCellValue } from "../values/cell-values.js";
-import { cutTimesMessage } from "../values/cut-times.js";
 import { isWholeDay } from "../values/whole-days.js";
 import { folderDate, folderValues } from "./folder-names.js";
 
@@ -145,14 +150,7 @@ export class FolderColumns {
         const isNull = text === null || folderNulls(this.#reader, column.name).includes(text);
         if (!isNull && text === duckdbNull && this.#reader.folders?.nulls === undefined)
           this.#warnOfNull(column);
-        const value = valueOfText(isNull ? null : text, column, problem, this.#reader);
-        if (isDateObject(value) && /\.\d{3}0*[1-9]/.test(text!))
-          warnOnce(this.#reader, {
-            code: "PRECISION_LOST",
-            topic: `cut times of ${column.name}`,
-            text: `the partition column ${cutTimesMessage(column.name)}`,
-          });
-        return [column.name, value];
+        return [column.name, valueOfText(isNull ? null : text, column, problem, this.#reader)];
       }),
     );
   }
@@ -165,14 +163,16 @@ export class FolderColumns {
 
 /** Each row gets its own Date or bytes, because a function may modify them. */
 function constantColumn(name: string, value: unknown, indices: Int32Array): BatchColumn {
-  if (isDateObject(value)) return { name, values: [value.getTime()], indices, holds: "times" };
+  const time = isDateObject(value) ? columnTimeOf(value) : Number.NaN;
+  if (!Number.isNaN(time))
+    return { name, values: [time], indices, holds: isDayObject(value) ? "days" : "times" };
   if (typeof value !== "object") return { name, values: [value], indices, holds: "scalars" };
   return { name, values: Array.from(indices, () => copyOf(value)), holds: "any" };
 }
 
 function copyOf(value: unknown): unknown {
-  if (value instanceof Decimal) return value;
-  return isDateObject(value) ? new Date(value.getTime()) : Buffer.from(value as Uint8Array);
+  if (value instanceof Decimal || isTemporal(value)) return value;
+  return isDateObject(value) ? copyOfDate(value) : Buffer.from(value as Uint8Array);
 }
 
 function valueOfText(
@@ -183,7 +183,7 @@ function valueOfText(
 ): unknown {
   if (text === null) {
     if (column.isOptional) return undefined;
-    throw problem(`it has no value of "${column.name}": declare it as "${column.type}?"`);
+    throw problem(`it has no value of "${column.name}": declare it as "${scalarTypeText(column)}?"`);
   }
   if ("elements" in column)
     throw problem(`"${column.name}" is declared as a list, and a folder's name has one value`);
@@ -196,10 +196,12 @@ function valueOfText(
       reason.replace("use csv({ nulls", "use inFolders(…, { nulls").replace(/[;,] [^;,]*csv\(\{.*/, ""),
     );
   const parse = guessed?.sampled?.some(({ name }) => name === column.name) ? cellValue : declaredCellValue;
-  if (type !== "date" && type !== "timestamp") return parse(text, { ...column, type }, {}, ofFolder);
+  // Writers name folders in UTC.
+  const { timeZone: _, ...inUtc } = column;
+  if (type !== "date" && type !== "timestamp") return parse(text, { ...inUtc, type }, {}, ofFolder);
   const date = folderDate(text);
   if (Number.isNaN(date.getTime())) throw problem(`${column.name}=${text} is not a date such as 2026-12-21`);
   if (type === "date" && !isWholeDay(date))
     throw problem(`${column.name}=${text} has a time of day: declare it as "timestamp"`);
-  return date;
+  return dateField(date, column);
 }

@@ -2,6 +2,7 @@
 import { isUtf8 } from "node:buffer";
 import {
   Decimal,
+  dateOfMoment,
   FanfoldError,
   type FolderSpec,
   type FolderValue,
@@ -122,11 +123,7 @@ function valueChoice(
 ): (text: string | null) => boolean {
   const values = new Set(wanted);
   const texts = wanted.filter((each) => typeof each === "string");
-  const isExact = (text: string): boolean => /\.\d{4}/.test(text);
-  const exactTimes = new Set(texts.filter(isExact).flatMap((text) => folderTimeKey(text) ?? []));
-  // A time in milliseconds also chooses the folders that are read as that Date.
-  const times = new Set(texts.filter((text) => !isExact(text)).map((text) => folderDate(text).getTime()));
-  times.delete(Number.NaN);
+  const times = new Set(texts.flatMap((text) => folderTimeKey(text) ?? []));
   return (text) => {
     if (text === null || nulls.includes(text)) return values.has(null) || values.has("");
     if (text !== "" && values.has(text)) return true;
@@ -134,14 +131,13 @@ function valueChoice(
     if (/^f(?:alse)?$/i.test(text)) return values.has(false);
     return (
       (text.trim() !== "" && values.has(Number(text))) ||
-      (exactTimes.size > 0 && exactTimes.has(folderTimeKey(text) ?? "")) ||
-      (times.size > 0 && times.has(folderDate(text).getTime()))
+      (times.size > 0 && times.has(folderTimeKey(text) ?? ""))
     );
   };
 }
 
 /**
- * Parses the date or time in a folder's name. A time without a zone is UTC, as in the files. Returns an
+ * Parses the date or time in a folder's name. A time without a zone is UTC. Returns an
  * invalid Date for any other text, and for a day that does not exist.
  */
 export function folderDate(text: string): Date {
@@ -150,11 +146,10 @@ export function folderDate(text: string): Date {
   const { hour, minute, second, fraction } = moment;
   // ISO 8601 allows 24:00 for the end of a day.
   const isEndOfDay = hour === 24 && minute + second + Number(fraction ?? 0) === 0;
-  return new Date(isEndOfDay ? timeOf({ ...moment, hour: 0 }) + msPerDay : timeOf(moment));
+  return isEndOfDay ? new Date(timeOf({ ...moment, hour: 0 }) + msPerDay) : dateOfMoment(moment);
 }
 
-/** Returns a text that is equal for all spellings of a folder's time, with the digits that a Date drops. */
+/** Returns a text that is equal for all spellings of a folder's time. */
 export function folderTimeKey(text: string): string | undefined {
-  const ms = folderDate(text).getTime();
-  return Number.isNaN(ms) ? undefined : `${ms} ${/\.\d{3}(\d*[1-9])/.exec(text)?.[1] ?? ""}`;
+  return folderDate(text).toJSON() ?? undefined;
 }

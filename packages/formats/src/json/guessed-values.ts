@@ -19,7 +19,7 @@ import {
 import { quotedStart } from "../quoted-start.js";
 import { isFirstWarning } from "../reader-warning.js";
 import { readIso } from "../values/date-pattern.js";
-import { dateValue, patternsFitting } from "../values/date-values.js";
+import { guessedDateValue, patternsFitting } from "../values/date-values.js";
 import { isFields, jsonTextOf } from "../values/json-text.js";
 import { isWrittenAsDouble } from "../values/whole-numbers.js";
 import { jsonField, nonFinite, wholeNumberOf } from "./json-field.js";
@@ -99,9 +99,7 @@ export class GuessedValues {
   #scalar(value: unknown, part: FieldSpec, field: string, problem: Problem): unknown {
     const { name, type } = part;
     if (isDateType(type)) {
-      const date =
-        typeof value === "string" &&
-        (dateValue(value, part) ?? dateValue(value, { ...part, type: "timestamp" }));
+      const date = typeof value === "string" && guessedDateValue(value, part);
       if (date) return date;
       throw problem(misfit(value, name, "Dates", dateCalls(value, part, field)));
     }

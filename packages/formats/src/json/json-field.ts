@@ -1,6 +1,7 @@
 /** Extracts and converts the declared fields of a JSON object. */
 
 import {
+  dateField,
   decimalField,
   type FanfoldError,
   type FieldSpec,
@@ -77,7 +78,7 @@ export function jsonField(
     const whole = wholeNumberOf(value);
     if (whole !== undefined) return whole;
   } else if (isDateType(field.type)) {
-    return jsonDate(value, field, problem);
+    return dateField(jsonDate(value, field, problem), field);
   } else if (isExactTime(field.type) || isDecimalType(field.type)) {
     const exact = isExactTime(field.type)
       ? exactTime(value, field, field.type)

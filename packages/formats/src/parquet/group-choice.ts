@@ -5,7 +5,7 @@ import type { ColumnMetaData, SchemaTree } from "hyparquet";
 import { declaredBounds, type FieldBounds, mayMatch, type StoredBounds } from "../columns/value-bounds.js";
 import type { ParquetFile, RowGroup } from "./parquet-file.js";
 import { calendarOf } from "./parquet-footer.js";
-import { isFlat, meaningOf } from "./parquet-values.js";
+import { isFlat, meaningOf, unitOf } from "./parquet-values.js";
 
 /** A declared field, and its column in the file. */
 export interface StoredField {
@@ -54,7 +54,12 @@ export function storedBounds(
   if (meaning === "date" || meaning === "timestamp") {
     const kind = meaning === "date" ? "day" : "time";
     return isDateObject(min) && isDateObject(max)
-      ? { kind, min: min.getTime(), max: max.getTime() }
+      ? {
+          kind,
+          min: min.getTime(),
+          max: max.getTime(),
+          unitsPerMs: { MILLIS: 1, MICROS: 1e3, NANOS: 1e6 }[unitOf(element)],
+        }
       : undefined;
   }
   if (meaning !== "plain" || element.type?.endsWith("BYTE_ARRAY") !== false) return undefined;

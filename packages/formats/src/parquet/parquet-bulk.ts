@@ -19,15 +19,8 @@ const scaleMax = 22;
 /** Decimals of up to this many digits are safe integers. */
 const precisionMax = 15;
 
-/**
- * @param type `undefined` for a column that is not declared
- * @param onCut is called if times lose digits
- */
-export function bulkConversionOf(
-  element: SchemaElement,
-  type: Declared,
-  onCut?: () => void,
-): BulkConversion | undefined {
+/** @param type `undefined` for a column that is not declared */
+export function bulkConversionOf(element: SchemaElement, type: Declared): BulkConversion | undefined {
   const scalars = (convert: BulkConversion["convert"]): BulkConversion => ({ holds: "scalars", convert });
   const times = (convert: BulkConversion["convert"]): BulkConversion => ({ holds: "times", convert });
   const isNumber = type === undefined || type === "number";
@@ -44,7 +37,8 @@ export function bulkConversionOf(
     }
     case "date":
       if (type === "string") return scalars(dayTexts);
-      return type === undefined || type === "date" || type === "timestamp" ? times(dayTimes) : undefined;
+      if (type === "timestamp") return times(dayTimes);
+      return type === undefined || type === "date" ? { holds: "days", convert: dayTimes } : undefined;
     case "timestamp": {
       if (
         element.type === "INT64" &&
@@ -53,7 +47,7 @@ export function bulkConversionOf(
         return scalars(bigintsOf);
       const perMs = { MILLIS: 1, MICROS: 1000, NANOS: undefined }[unitOf(element)];
       const fits = perMs !== undefined && (type === undefined || type === "timestamp");
-      return fits ? times((stored) => millisecondsOf(integersOf(stored), perMs, onCut)) : undefined;
+      return fits ? times((stored) => millisecondsOf(integersOf(stored), perMs)) : undefined;
     }
     case "plain":
       if (element.type === "FLOAT" || element.type === "DOUBLE")
@@ -166,23 +160,17 @@ function divided(stored: Stored, divisor: number): Float64Array | undefined {
 }
 
 /**
- * Converts times to milliseconds. Returns undefined far from 1970, where a double would round the last
+ * Converts times as `columnTimeOf` does. Returns undefined far from 1970, where a double would round the last
  * microsecond of a day up to the next day.
  */
-function millisecondsOf(
-  integers: Integers | undefined,
-  perMs: number,
-  onCut?: () => void,
-): Float64Array | undefined {
+function millisecondsOf(integers: Integers | undefined, perMs: number): Float64Array | undefined {
   if (integers === undefined) return undefined;
   const times = new Float64Array(integers.length);
-  let isCut = false;
   for (let i = 0; i < times.length; i++) {
     if (Math.abs(integers[i]!) >= 2 ** 51) return undefined;
-    times[i] = Math.floor(integers[i]! / perMs);
-    isCut ||= times[i]! * perMs !== integers[i];
+    const ms = Math.floor(integers[i]! / perMs);
+    times[i] = ms + (integers[i]! - ms * perMs) / perMs;
   }
-  if (isCut) onCut?.();
   return times;
 }
 

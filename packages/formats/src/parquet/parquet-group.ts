@@ -13,7 +13,7 @@ import { takeRooms } from "./page-rooms.js";
 import type { ParquetFile, RowGroup } from "./parquet-file.js";
 import type { ParquetLibrary } from "./parquet-library.js";
 import { ChunkPages, type PageDecoder, readerOf } from "./parquet-pages.js";
-import { isFlat, isVariant, parsersOf } from "./parquet-values.js";
+import { isFlat, isVariant, parsersOf, variantParsers } from "./parquet-values.js";
 
 export interface GroupColumn {
   readonly name: string;
@@ -42,7 +42,10 @@ export function groupColumnsOf(
     decoderOf: (decoder: ColumnDecoder) => PageDecoder<P>,
   ): ChunkPages<P> => {
     const { element, path: pathInSchema } = schemaPath.at(-1)!;
-    const parsers = { ...library.DEFAULT_PARSERS, ...(schemaPath.some(isVariant) ? {} : parsersOf()) };
+    const parsers = {
+      ...library.DEFAULT_PARSERS,
+      ...(schemaPath.some(isVariant) ? variantParsers : parsersOf()),
+    };
     const { meta, ...span } = group.chunkOf(pathInSchema);
     const encoding = { type: meta.type, codec: meta.codec, compressors, utf8: false, parsers };
     return new ChunkPages(file, decoderOf({ pathInSchema, element, schemaPath, ...encoding }), {

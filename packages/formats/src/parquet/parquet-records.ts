@@ -25,7 +25,6 @@ import type { TableSpec } from "../columns/table-schema.js";
 import { corrupt } from "../file-errors.js";
 import type { FileLook } from "../format.js";
 import { openRange } from "../open-input.js";
-import { cutTimesWarning } from "../values/cut-times.js";
 import { chosenLeaves, declaredPaths, leafKey, leavesIn, pathsBelow, withPartsAt } from "./chosen-leaves.js";
 import { cellsOfRows, type FileView, keptRows, type SourcedColumn, viewedColumns } from "./file-view.js";
 import { groupChoice } from "./group-choice.js";
@@ -224,7 +223,7 @@ function layoutOf(
 ): Layout {
   try {
     const hasRows = file.metadata.num_rows > 0n;
-    const columns = storedColumnsOf(file, warn, reads, view);
+    const columns = storedColumnsOf(file, warn, view);
     const spec = withUsedParts(given, columns, { reads, paths });
     const table = new TableRows(spec, { path: range.path, columns, hasRows, reads }, warn);
     const reshaped = new Set(
@@ -279,7 +278,6 @@ function withUsedParts(
 function storedColumnsOf(
   { columns: trees, metadata }: ParquetFile,
   warn: Warn,
-  reads: readonly string[] | undefined,
   view: FileView | undefined,
 ): readonly SourcedColumn[] {
   const calendar = calendarOf(metadata, (message) =>
@@ -289,18 +287,17 @@ function storedColumnsOf(
     isFlat(tree) &&
     field?.elements === undefined &&
     field?.nested === undefined &&
+    field?.isTemporal === undefined &&
     !(calendar.isJulian && ["date", "timestamp"].includes(meaningOf(tree.element)));
   const viewed = view?.columns(metadata.schema);
-  const nameOf = ({ element: { name } }: SchemaTree): string =>
-    viewed?.find((column) => "stored" in column && column.stored === name)?.name ?? name;
-  const columnOf = (tree: SchemaTree, onCut = cutTimesWarning(nameOf(tree), warn, reads)): StoredColumn => ({
+  const columnOf = (tree: SchemaTree): StoredColumn => ({
     name: tree.element.name,
     type: () => storedTypeOf(tree, metadata),
     hasDecimals: hasDecimals(tree),
     isInt64: tree.element.type === "INT64" && meaningOf(tree.element) === "plain",
-    conversion: (asText) => conversionOf(tree, { ...calendar, onCut }, asText),
+    conversion: (asText) => conversionOf(tree, calendar, asText),
     bulk: (field?: ColumnSpec) =>
-      isPlain(tree, field) ? bulkConversionOf(tree.element, field?.type, onCut) : undefined,
+      isPlain(tree, field) ? bulkConversionOf(tree.element, field?.type) : undefined,
     isValid: (field?: ColumnSpec) => isAlwaysValid(metadata, tree, field),
   });
   const stored = trees.map((tree) => ({ ...columnOf(tree), tree }));

@@ -6,18 +6,19 @@
  * |---|---|
  * | whole numbers of any size | number; bigint where a double does not hold it |
  * | decimals | string, with all digits |
- * | dates, timestamps | Date; the time below a millisecond is cut |
+ * | dates, timestamps | Date: a day, or a time with all its digits |
  * | times of day, intervals, UUIDs, enums | string |
  * | JSON | the value |
  * | bytes | `Uint8Array` |
  * | lists, structs, maps | arrays, and objects by name or key |
  */
 
-import { isByteArray } from "@fanfold/job";
+import { dayAt, isByteArray, timeOfNanos } from "@fanfold/job";
 import type { ParquetParsers, SchemaElement, SchemaTree } from "hyparquet";
 import { exactValue } from "../values/json-values.js";
-import type { AsText, Conversion } from "../values/stored-values.js";
 import {
+  type AsText,
+  type Conversion,
   converted,
   dateAt,
   dateOfMicros,
@@ -30,6 +31,7 @@ import {
   numberIfHeld,
   ownBytes,
   scaleMax,
+  storedDayAt,
   timeText,
   uuidText,
 } from "../values/stored-values.js";
@@ -143,24 +145,25 @@ export function parsersOf(): Partial<ParquetParsers> {
   };
 }
 
-/** How the times of a column are read. */
-interface Times extends Calendar {
-  /** Called for a time with digits below a millisecond. */
-  readonly onCut: () => void;
-}
+/** The library's parsers for the dates and times in a variant. */
+export const variantParsers: Partial<ParquetParsers> = {
+  dateFromDays: (days) => dayAt(days * msPerDay),
+  timestampFromMicroseconds: (micros) => timeOfNanos(1000n * micros),
+  timestampFromNanoseconds: timeOfNanos,
+};
 
-/** The conversion of a column, or of a part of it; `asText` keeps all digits of times. */
-export function conversionOf(tree: SchemaTree, times: Times, asText: AsText = false): Conversion {
+/** The conversion of a column, or of a part of it; `asText` gives times as text. */
+export function conversionOf(tree: SchemaTree, times: Calendar, asText: AsText = false): Conversion {
   const { element, children } = tree;
   const own =
     children.length > 0
       ? nested(tree, times, asText)
-      : rebased(element, times, leaf(element, asText !== false, times.onCut));
+      : rebased(element, times, leaf(element, asText !== false));
   if (element.repetition_type !== "REPEATED" || own === undefined) return own;
   return (raw) => (Array.isArray(raw) ? raw.map((each) => converted(own, each)) : null);
 }
 
-function nested(tree: SchemaTree, times: Times, asText: AsText): Conversion {
+function nested(tree: SchemaTree, times: Calendar, asText: AsText): Conversion {
   const { element, children } = tree;
   const kind = element.converted_type ?? element.logical_type?.type;
   if (kind === "VARIANT") return undefined;
@@ -202,7 +205,7 @@ function entriesOf(raw: unknown): Readonly<Record<string, unknown>>[] {
   return Object.values(raw as object)[0] ?? [];
 }
 
-function mapConversion(keys: SchemaTree, values: SchemaTree, times: Times, asText: AsText): Conversion {
+function mapConversion(keys: SchemaTree, values: SchemaTree, times: Calendar, asText: AsText): Conversion {
   const [key, value] = [conversionOf(keys, times, true), conversionOf(values, times, asText)];
   return (raw) =>
     Object.fromEntries(
@@ -213,7 +216,7 @@ function mapConversion(keys: SchemaTree, values: SchemaTree, times: Times, asTex
     );
 }
 
-function leaf(element: SchemaElement, asText: boolean, onCut: () => void): Conversion {
+function leaf(element: SchemaElement, asText: boolean): Conversion {
   const { type } = element;
   switch (meaningOf(element)) {
     case "decimal": {
@@ -225,7 +228,7 @@ function leaf(element: SchemaElement, asText: boolean, onCut: () => void): Conve
     case "date":
       return asText
         ? (raw) => isoText(BigInt(raw as number) * nanosPerDay).split("T")[0]
-        : (raw) => dateAt((raw as number) * msPerDay);
+        : (raw) => storedDayAt((raw as number) * msPerDay);
     case "time":
       return (raw) => timeText(BigInt(raw as number | bigint) * nanosOf[unitOf(element)]);
     case "interval":
@@ -234,8 +237,8 @@ function leaf(element: SchemaElement, asText: boolean, onCut: () => void): Conve
       const unit = unitOf(element);
       if (asText) return (raw) => isoText((raw as bigint) * nanosOf[unit]);
       if (unit === "MILLIS") return (raw) => dateAt(Number(raw));
-      if (unit === "MICROS") return (raw) => dateOfMicros(raw as bigint, onCut);
-      return (raw) => dateOfNanos(raw as bigint, onCut);
+      if (unit === "MICROS") return (raw) => dateOfMicros(raw as bigint);
+      return (raw) => dateOfNanos(raw as bigint);
     }
     case "uuid":
       return uuidText;

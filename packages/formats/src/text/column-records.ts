@@ -4,7 +4,16 @@
  */
 
 import { isAscii } from "node:buffer";
-import { isDateType, isExactTime, isSwitchedOff, notePath } from "@fanfold/job";
+import {
+  columnTimeOf,
+  dateField,
+  type FieldSpec,
+  isDateType,
+  isExactTime,
+  isSwitchedOff,
+  notePath,
+  ZoneOffsets,
+} from "@fanfold/job";
 import {
   type Column,
   type ColumnReader,
@@ -14,11 +23,12 @@ import {
   type RecordBlock,
   rowsOf,
   type TextNumberer,
+  valueAt,
 } from "@fanfold/records";
 import { ColumnsBatch } from "../columns/table-columns.js";
 import { dateValue } from "../values/date-values.js";
 import { exactTime } from "../values/exact-values.js";
-import { isoTimeAt } from "../values/time-bytes.js";
+import { isoTimeAt } from "../values/iso-bytes.js";
 import type { MadeRecords } from "./block-batch.js";
 
 const lineFeed = 10;
@@ -101,8 +111,8 @@ export class ColumnRecords {
   }
 
   /**
-   * Returns the columns that were read; undefined if a text is not a date. The JavaScript parser then reads
-   * these lines again, and reports the record.
+   * Returns the columns that were read; undefined if a text is not a date that a column can hold. The JavaScript parser
+   * then reads these lines again, and reports a bad record.
    */
   #columns(
     reader: ColumnReader,
@@ -116,7 +126,7 @@ export class ColumnRecords {
       if (isDateType(type)) {
         const column = this.#timesOf(reader, index, count);
         if (column === undefined) return undefined;
-        if (isRead) columns.push(column);
+        if (isRead) columns.push(field.isTemporal ? temporalColumn(column, count, field) : column);
       } else if (isExactTime(type)) {
         const texts = reader.texts(index, count);
         const values = texts.map((text) => (text === undefined ? text : exactTime(text, field, type)));
@@ -134,6 +144,8 @@ export class ColumnRecords {
     const field = this.#layout.fields[index]!;
     const [bytes, places] = reader.places(index, count);
     const [values, indices] = [new Float64Array(count), new Int32Array(count)];
+    const isDay = field.type === "date";
+    const zone = isDay || field.timeZone === undefined ? undefined : ZoneOffsets.of(field.timeZone);
     let texts: readonly (string | undefined)[] | undefined;
     for (let row = 0; row < count; row++) {
       const start = places[2 * row]!;
@@ -141,14 +153,14 @@ export class ColumnRecords {
       if (start === 0) continue;
       values[row] =
         field.dateFormat === undefined
-          ? isoTimeAt(bytes, start, places[2 * row + 1]!, field.type !== "date")
+          ? isoTimeAt(bytes, start, places[2 * row + 1]!, !isDay, zone)
           : Number.NaN;
       if (!Number.isNaN(values[row])) continue;
       texts ??= reader.texts(index, count);
       values[row] = this.#timeOf(texts[row]!, index);
       if (Number.isNaN(values[row])) return undefined;
     }
-    return { name: field.name, values, indices, holds: "times" };
+    return { name: field.name, values, indices, holds: isDay ? "days" : "times" };
   }
 
   #timeOf(text: string, index: number): number {
@@ -156,8 +168,17 @@ export class ColumnRecords {
     const known = this.#times[index];
     let time = known.get(text);
     if (time !== undefined) return time;
-    time = dateValue(text, this.#layout.fields[index]!)?.getTime() ?? Number.NaN;
+    const date = dateValue(text, this.#layout.fields[index]!);
+    time = date === undefined ? Number.NaN : columnTimeOf(date);
     if (known.size < timesMax) known.set(text, time);
     return time;
   }
+}
+
+function temporalColumn(dates: Column, count: number, field: FieldSpec): Column {
+  const values = Array.from({ length: count }, (_, row) => {
+    const date = valueAt(dates, row) as Date | undefined;
+    return date && dateField(date, field);
+  });
+  return { name: dates.name, values, holds: "any" };
 }

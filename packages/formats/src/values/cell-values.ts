@@ -4,6 +4,7 @@
  */
 
 import {
+  dateField,
   decimalField,
   decimalOf,
   type FanfoldError,
@@ -11,6 +12,7 @@ import {
   isDateType,
   isDecimalType,
   isExactTime,
+  scalarTypeText,
 } from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";
 import { dateAdvice, dateValue } from "./date-values.js";
@@ -72,10 +74,12 @@ export function cellValue(
   const isNull = options.nulls?.includes(trimmed) === true;
   if (field.isOptional && (trimmed === "" || isNull)) return undefined;
   if (isNull)
-    throw problem(`${shown(text, field)}, which stands for a missing value: declare it as "${field.type}?"`);
+    throw problem(
+      `${shown(text, field)}, which stands for a missing value: declare it as "${scalarTypeText(field)}?"`,
+    );
   if (isDateType(field.type) || isExactTime(field.type)) {
     const date = isExactTime(field.type) ? exactTime(trimmed, field, field.type) : dateValue(trimmed, field);
-    if (date !== undefined) return date;
+    if (date !== undefined) return typeof date === "bigint" ? date : dateField(date, field);
     const fix = missingAdvice(trimmed, field) ?? `: ${dateAdvice(trimmed, field, "csv")}`;
     throw problem(`${shown(text, field)}, not ${typeNamed(field)}${fix}`);
   }
@@ -193,7 +197,8 @@ function plainNumber(text: string, decimal: CellOptions["decimal"]): string {
   return joined.includes(".") ? "" : joined.replace(",", ".");
 }
 
-function missingAdvice(text: string, { type, isOptional }: FieldSpec): string | undefined {
+function missingAdvice(text: string, field: FieldSpec): string | undefined {
+  const [type, { isOptional }] = [scalarTypeText(field), field];
   if (text === "") return `; if values may be missing, declare it as "${type}?"`;
   if (nullText.test(text)) {
     const optional = isOptional ? "" : ` and declare it as "${type}?"`;

@@ -1,10 +1,9 @@
-/** Reads and writes Dates as text: in ISO 8601, or by the pattern of `dateFormat`. All times are in UTC unless the text has a zone. */
+/** Reads and writes Dates as text: in ISO 8601, or by the pattern of `dateFormat`. */
 import {
   type DateToken,
   dateParts,
   type IsoSyntax,
   type Moment,
-  type OnCut,
   parseIso,
   secondsOfZone,
   timeOf,
@@ -175,11 +174,14 @@ export class DatePattern {
     return DatePattern.#known.getOrInsertComputed(pattern, () => new DatePattern(pattern));
   }
 
-  /**
-   * Returns milliseconds since 1970; NaN for a day or time that does not exist, and undefined for a text of another shape. Calls `onCut`
-   * if it has digits below a millisecond.
-   */
-  read(text: string, onCut?: OnCut): number | undefined {
+  /** Returns milliseconds since 1970; NaN for a day or time that does not exist, and undefined for a text of another shape. */
+  read(text: string): number | undefined {
+    const moment = this.momentOf(text);
+    return moment && timeOf(moment);
+  }
+
+  /** Splits a text into its parts. Returns undefined for a text of another shape. */
+  momentOf(text: string): Moment | undefined {
     const found = this.#expression.exec(text);
     if (found === null) return undefined;
     const moment: Moment = {
@@ -189,14 +191,14 @@ export class DatePattern {
       hour: 0,
       minute: 0,
       second: 0,
-      zoneSeconds: 0,
+      zoneSeconds: undefined,
     };
     for (let index = 0; index < this.#tokens.length; index += 1)
       this.#tokens[index]!.read(found[index + 1]!, moment);
-    if (moment.isAfternoon === undefined) return timeOf(moment, onCut);
-    if (moment.hour < 1 || moment.hour > 12) return Number.NaN;
-    moment.hour = (moment.hour % 12) + (moment.isAfternoon ? 12 : 0);
-    return timeOf(moment, onCut);
+    const { hour, isAfternoon } = moment;
+    if (isAfternoon !== undefined)
+      moment.hour = hour < 1 || hour > 12 ? Number.NaN : (hour % 12) + (isAfternoon ? 12 : 0);
+    return moment;
   }
 
   /** Formats a date. Returns undefined if the pattern cannot represent its year, such as 1950 with `yy`. */
@@ -220,10 +222,16 @@ const fileSyntax: IsoSyntax = {
   decimalMarks: ".,",
   fractionDigitsMax: Number.POSITIVE_INFINITY,
   zones: new RegExp(`^ ?(?:${zoneSource})?$`, "i"),
+  takesZoneNames: true,
 };
 
-/** Reads ISO 8601. The result and `onCut` have the same meaning as for `DatePattern.read`. */
-export function readIso(text: string, onCut?: OnCut): number | undefined {
-  const moment = parseIso(text, fileSyntax);
-  return moment === undefined ? undefined : timeOf(moment, onCut);
+/** Like `DatePattern.momentOf`, for ISO 8601. */
+export function isoMoment(text: string): Moment | undefined {
+  return parseIso(text, fileSyntax);
+}
+
+/** Like `DatePattern.read`, for ISO 8601. */
+export function readIso(text: string): number | undefined {
+  const moment = isoMoment(text);
+  return moment && timeOf(moment);
 }

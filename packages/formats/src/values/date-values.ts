@@ -2,49 +2,58 @@
  * Parses the fields that text formats declare as `"date"` or `"timestamp"`. Nothing is guessed: a text must be in
  * ISO 8601 or fit `dateFormat`.
  */
-import { type FieldSpec, warnJob } from "@fanfold/job";
+
+import {
+  dateOfMoment,
+  dayAt,
+  type FieldSpec,
+  isFinerThanNanos,
+  type Moment,
+  timeOf,
+  warnJob,
+} from "@fanfold/job";
 import { isFirstWarning } from "../reader-warning.js";
-import { cutTimesMessage } from "./cut-times.js";
-import { DatePattern, readIso } from "./date-pattern.js";
-import { msPerDay } from "./whole-days.js";
+import { DatePattern, isoMoment, readIso } from "./date-pattern.js";
+import { isWholeDay } from "./whole-days.js";
 
 const monthsPerYear = 12;
 
-/** Returns undefined for a text that is not a value of the field; `dateAdvice` says why. */
+/** Returns a day for a `date`, and else a time. Returns undefined for a text that is not a value of the field; `dateAdvice` says why. */
 export function dateValue(text: string, field: FieldSpec): Date | undefined {
-  const time = timeIn(text, field, () => {
-    if (isFirstWarning(field, "cut"))
-      warnJob({
-        code: "PRECISION_LOST",
-        topic: `cut times of ${field.name}`,
-        text: `the field ${cutTimesMessage(field.name)}`,
-      });
-  });
-  if (time === undefined || Number.isNaN(time)) return undefined;
-  return field.type === "date" && time % msPerDay !== 0 ? undefined : new Date(time);
+  const date = timeIn(text, field);
+  if (date === undefined || Number.isNaN(date.getTime())) return undefined;
+  if (field.type !== "date") return date;
+  return isWholeDay(date) ? dayAt(date.getTime()) : undefined;
+}
+
+/** Like `dateValue`, for a guessed type. A field whose sample had only days may have times later. */
+export function guessedDateValue(text: string, field: FieldSpec): Date | undefined {
+  return dateValue(text, field) ?? dateValue(text, { ...field, type: "timestamp" });
+}
+
+/** Returns an invalid Date for a time that does not exist or is finer than nanoseconds, and undefined for a text of another shape. */
+export function timeIn(text: string, field: FieldSpec): Date | undefined {
+  const moment = momentIn(text, field);
+  return moment && dateOfMoment(moment, field.type === "date" ? undefined : field.timeZone);
 }
 
 /**
  * Parses a text by the field's pattern and falls back to ISO 8601, so that one `dateFormat` can serve a table
  * whose other columns use ISO.
  */
-export function timeIn(
-  text: string,
-  field: FieldSpec,
-  onCut?: (fraction: string) => void,
-): number | undefined {
-  if (field.dateFormat === undefined) return readIso(text, onCut);
+function momentIn(text: string, field: FieldSpec): Moment | undefined {
+  if (field.dateFormat === undefined) return isoMoment(text);
   const pattern = DatePattern.of(field.dateFormat);
-  const time = pattern.read(text, onCut);
-  if (time !== undefined || pattern.yearDaySeparator === undefined) return time ?? readIso(text, onCut);
+  const moment = pattern.momentOf(text);
+  if (moment !== undefined || pattern.yearDaySeparator === undefined) return moment ?? isoMoment(text);
   // Accept ISO 8601 here, because Fanfold's writers use it for a timestamp if the pattern has no hours.
-  if (!pattern.hasTime && /T\d\d:\d\d:\d\d\.\d{3}Z$/.test(text)) return readIso(text);
+  if (!pattern.hasTime && /T\d\d:\d\d:\d\d\.(?:\d{3})+Z$/.test(text)) return isoMoment(text);
   // If a text begins like the pattern, its day probably precedes its month too, unless that gives no date or the same one.
   const [, separator, first, second] = /^\d{4}(-?)(\d\d?)-?(\d*)/.exec(text) ?? [];
   const day = second?.slice(0, 2);
   const isAmbiguous = first !== day && !(Number(day) > monthsPerYear && Number(first) <= monthsPerYear);
   if (isAmbiguous && !field.sharesDateFormat && separator === pattern.yearDaySeparator) return undefined;
-  const iso = readIso(text, onCut);
+  const iso = isoMoment(text);
   if (iso !== undefined && isFirstWarning(field, "order"))
     warnJob({
       code: "DATE_AMBIGUOUS",
@@ -56,13 +65,16 @@ export function timeIn(
 
 /** Says what to do about a text that `dateValue` refuses. `format` is the function that takes the options. */
 export function dateAdvice(text: string, field: FieldSpec, format: string): string {
-  const time = timeIn(text, field);
+  const moment = momentIn(text, field);
+  if (moment !== undefined && isFinerThanNanos(moment))
+    return 'it is finer than nanoseconds: declare it as "string"';
+  const time = moment && timeOf(moment);
   const pattern =
     field.dateFormat === undefined ? undefined : `dateFormat ${JSON.stringify(field.dateFormat)}`;
   if (Number.isNaN(time))
     return `there is no such day or time${pattern === undefined ? "" : ` with ${pattern}`}`;
   if (time !== undefined && field.type !== "date")
-    return 'it has more digits than that: declare it as "timestamp_ns" or "string"';
+    return 'it has more digits than that: declare it as "timestamp", "timestamp_ns" or "string"';
   if (time !== undefined) return 'it is not midnight in UTC: declare it as "timestamp"';
   if (readIso(text) !== undefined)
     return `it does not match ${pattern}, and is not read as ISO 8601, which has the month before the day; give the field a pattern that matches`;

@@ -4,15 +4,18 @@ import {
   type ColumnSpec,
   type ColumnValueType,
   columnTypeText,
+  dateField,
   decimalField,
   type FieldSpec,
   isByteArray,
   isDateObject,
   isDateType,
+  isDayObject,
   isDecimalType,
   isExactTime,
   nestedValue,
   type PartRules,
+  scalarTypeText,
 } from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";
 import { dateValue } from "./date-values.js";
@@ -33,7 +36,9 @@ export function fieldValue(value: unknown, column: ColumnSpec): unknown {
   const list = value.map((element) => {
     if (element !== null && element !== undefined) return typedValue(element, column);
     if (elements.areOptional) return undefined;
-    throw new Error(`has null in a list: declare it as "${type}?[]"`);
+    throw new Error(
+      `has null in a list: declare it as "${columnTypeText({ ...column, elements: { areOptional: true } })}"`,
+    );
   });
   return type === "float32" && !elements.areOptional ? new Float32Array(list as number[]) : list;
 }
@@ -62,11 +67,11 @@ function typedValue(value: unknown, column: ColumnSpec): unknown {
       ? decimalField(decimalValue(value, type), column)
       : typedAs[type](value);
   if (type === "number" && typeof value === "string" && typed !== undefined) warnIfRounded(value, column);
-  if (typed !== undefined) return typed;
+  if (typed !== undefined) return isDateType(type) ? dateField(typed as Date, column) : typed;
   const isTooLong = type === "number" && typeof value === "bigint";
   const advice = isTooLong
     ? ', which a number cannot hold: declare it as "bigint"'
-    : `, not of type "${type}"`;
+    : `, not of type "${scalarTypeText(column)}"`;
   throw new Error(`has ${shown(value)}${advice}`);
 }
 
@@ -85,6 +90,7 @@ function shown(value: unknown): string {
 const typedAs: Readonly<Record<ColumnValueType, (value: unknown) => unknown>> = {
   string(value) {
     if (isByteArray(value)) return isUtf8(value) ? Buffer.from(value).toString("utf8") : undefined;
+    if (isDateObject(value)) return isDayObject(value) ? String(value) : value.toISOString();
     return typeof value === "object" ? undefined : String(value);
   },
   int32: (value) => (typeof value === "number" && value === (value | 0) ? value | 0 : undefined),

@@ -24,15 +24,11 @@ export function exactTime(
 ): bigint | undefined {
   if (typeof value === "bigint") return value;
   if (typeof value === "number") return Number.isSafeInteger(value) ? BigInt(value) : undefined;
-  if (isDateObject(value))
-    return Number.isNaN(value.getTime()) ? undefined : BigInt(value.getTime()) * unitsPerMs(type);
+  if (isDateObject(value)) return exactTimeOf(value, type);
   if (typeof value !== "string") return undefined;
-  let fraction = "";
-  const ms = timeIn(value, field as FieldSpec, (digits) => {
-    fraction = digits;
-  });
-  if (ms === undefined) return /^-?\d+$/.test(value) ? BigInt(value) : undefined;
-  return Number.isNaN(ms) ? undefined : exactTimeOf(ms, fraction, type);
+  const date = timeIn(value, field as FieldSpec);
+  if (date === undefined) return /^-?\d+$/.test(value) ? BigInt(value) : undefined;
+  return exactTimeOf(date, type);
 }
 
 /**

@@ -3,12 +3,12 @@
  * the same results.
  */
 
-import { isByteArray } from "@fanfold/job";
+import { dayAt, fineTimeAt, isByteArray, timeOfNanos } from "@fanfold/job";
 import { jsonTextOf, simpleTextOf } from "./json-text.js";
 /** Converts a library's raw value to a record's value; undefined if no conversion is needed. */
 export type Conversion = ((raw: unknown) => unknown) | undefined;
 
-/** Whether times are read as text, with all digits. `true` holds for the elements of lists, and `deep` also for the fields of structs. */
+/** Whether times are read as text. `true` holds for the elements of lists, and `deep` also for the fields of structs. */
 export type AsText = boolean | "deep";
 
 export function converted(conversion: Conversion, raw: unknown): unknown {
@@ -35,29 +35,32 @@ export function timeText(nanos: bigint): string {
  * @throws if it is out of range, like the largest number, which DuckDB stores for `infinity`
  */
 export function dateAt(ms: number): Date {
-  const date = new Date(ms);
-  if (Number.isNaN(date.getTime())) throw new Error("has a date that a Date cannot hold, such as infinity");
-  return date;
+  return valid(new Date(ms));
 }
 
-/** Converts nanoseconds to a Date. Calls `onCut` if digits below a millisecond are lost. */
-export function dateOfNanos(nanos: bigint, onCut: () => void): Date {
-  const [ms, rest] = [nanos / 1_000_000n, nanos % 1_000_000n];
-  const date = dateAt(Number(ms) - (rest < 0n ? 1 : 0));
-  if (rest !== 0n) onCut();
-  return date;
+/** Like `dateAt`, for a day. */
+export function storedDayAt(ms: number): Date {
+  return valid(dayAt(ms));
+}
+
+export function dateOfNanos(nanos: bigint): Date {
+  return valid(timeOfNanos(nanos));
 }
 
 /**
  * Like `dateOfNanos`, for microseconds, and faster. Far from 1970 it uses bigints, because a double would
  * round the last microsecond of a day up to the next day.
  */
-export function dateOfMicros(micros: bigint, onCut: () => void): Date {
+export function dateOfMicros(micros: bigint): Date {
   const value = Number(micros);
-  if (Math.abs(value) >= 2 ** 51) return dateOfNanos(micros * 1000n, onCut);
+  if (Math.abs(value) >= 2 ** 51) return dateOfNanos(micros * 1000n);
   const ms = Math.floor(value / 1000);
-  if (ms * 1000 !== value) onCut();
-  return dateAt(ms);
+  return fineTimeAt(ms, 1000 * (value - 1000 * ms));
+}
+
+function valid(date: Date): Date {
+  if (Number.isNaN(date.getTime())) throw new Error("has a date that a Date cannot hold, such as infinity");
+  return date;
 }
 
 export function uuidText(raw: unknown): string {

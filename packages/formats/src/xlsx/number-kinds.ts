@@ -3,7 +3,7 @@
  * format numbers refuse codes that other programs write, such as `#,##0.00 USD`, or take them for dates.
  */
 
-export type NumberKind = "number" | "date" | "time" | "duration";
+export type NumberKind = "number" | "date" | "dateTime" | "time" | "duration";
 
 /** The built-in formats, as ranges of ids. Those from 27 on are East Asian, and those from 71 on Thai. */
 const builtIn: readonly (readonly [NumberKind, first: number, last: number])[] = [
@@ -14,7 +14,9 @@ const builtIn: readonly (readonly [NumberKind, first: number, last: number])[] =
   ["time", 45, 47],
   ["time", 75, 76],
   ["time", 78, 80],
-  ["date", 14, 22],
+  ["date", 14, 17],
+  ["dateTime", 22, 22],
+  ["dateTime", 77, 77],
   ["date", 27, 36],
   ["date", 50, 58],
   ["date", 71, 81],
@@ -35,6 +37,7 @@ export function numberKindOf(id: number, code: string | undefined): NumberKind {
   if (/[#?]|general/i.test(letters) || (hasZeros && !timeParts.test(letters))) return "number";
   if (letters.includes("[")) return "duration";
   // The escapes are the Thai letters for day, month and year, and for hour, minute and second.
-  if (/[dy\u0e27\u0e14\u0e1b]|^[^hs]*(?:bb|g+e)/i.test(letters)) return "date";
-  return /[hs\u0e0a\u0e19\u0e17]/i.test(letters) ? "time" : /m/i.test(letters) ? "date" : "number";
+  const hasClock = /[hs\u0e0a\u0e19\u0e17]/i.test(letters);
+  if (/[dy\u0e27\u0e14\u0e1b]|^[^hs]*(?:bb|g+e)/i.test(letters)) return hasClock ? "dateTime" : "date";
+  return hasClock ? "time" : /m/i.test(letters) ? "date" : "number";
 }

@@ -1,4 +1,5 @@
 /** A workbook stores a date as a number of days. Only the cell's number format says that it is one (ECMA-376, 18.8.30). */
+import { dayAt } from "@fanfold/job";
 import { msPerDay } from "../values/whole-days.js";
 import type { NumberKind } from "./number-kinds.js";
 
@@ -17,7 +18,8 @@ export function serialValue(serial: number, kind: NumberKind, epoch: 1900 | 1904
   const lacksDay = ms >= 0 && (kind === "time" ? serial < timeDaysMax : ms < msPerDay && epoch === 1900);
   if (kind === "duration" || lacksDay) return clockText(ms);
   const isEarly = epoch === 1900 && serial > 0 && serial < falseLeapDay;
-  return new Date(epochs[epoch] + ms + (isEarly ? msPerDay : 0));
+  const time = epochs[epoch] + ms + (isEarly ? msPerDay : 0);
+  return kind === "date" && ms % msPerDay === 0 ? dayAt(time) : new Date(time);
 }
 
 function clockText(ms: number): string {

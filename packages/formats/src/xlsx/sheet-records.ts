@@ -1,11 +1,23 @@
 /** Converts the rows of a sheet to records. */
-import { FanfoldError, type FieldSpec, isDateObject, type Warn } from "@fanfold/job";
+
+import {
+  dateField,
+  exactTimeOf,
+  FanfoldError,
+  type FieldSpec,
+  isDateObject,
+  isDayObject,
+  isExactTime,
+  type Warn,
+} from "@fanfold/job";
 import { absentToWarnOf, seenColumns } from "../columns/optional-columns.js";
 import type { ReaderOf } from "../format.js";
 import { quotedStart } from "../quoted-start.js";
 import { declaredCellValue, nullText, typeNamed } from "../values/cell-values.js";
+import { guessedDateValue } from "../values/date-values.js";
+import { isWholeDay } from "../values/whole-days.js";
 import { type SheetHeader, unnamedColumn } from "./sheet-header.js";
-import { type Cell, cellName, isFilled, type SheetRow, textOfCell } from "./sheet-rows.js";
+import { type Cell, cellName, isFilled, type SheetRow, textOfCell, timeOfCell } from "./sheet-rows.js";
 
 export interface SheetContext {
   readonly path: string;
@@ -70,13 +82,13 @@ export class SheetRecords {
     for (let n = 0; n < this.#names.length; n += 1) {
       const place = this.#places[n]!;
       record[this.#names[n]!] =
-        fields === undefined ? this.#cellAt(row, place) : this.#valueAt(row, place, fields[n]!);
+        fields === undefined ? this.#undeclaredAt(row, place) : this.#valueAt(row, place, fields[n]!);
     }
     if (fields !== undefined && guessed === undefined) return record;
     row.cells.forEach((cell, place) => {
       if (this.#known.has(place) || !isFilled(cell)) return;
       const name = unnamedColumn(place);
-      if (fields === undefined) record[name in record ? `${name}_2` : name] = this.#cellAt(row, place);
+      if (fields === undefined) record[name in record ? `${name}_2` : name] = this.#undeclaredAt(row, place);
       else
         this.#context.warn({
           code: "DATA_LEFT_OUT",
@@ -92,13 +104,25 @@ export class SheetRecords {
     return this.#spec.nulls?.includes(textOfCell(cell).trim()) ? undefined : cell;
   }
 
+  #undeclaredAt(row: SheetRow, place: number): Cell {
+    const cell = this.#cellAt(row, place);
+    return isDateObject(cell) && !isDayObject(cell) ? timeOfCell(cell, this.#spec.timeZone) : cell;
+  }
+
   #valueAt(row: SheetRow, place: number, field: FieldSpec): unknown {
     const { name, type, isOptional } = field;
     const cell = this.#cellAt(row, place);
     if (cell === undefined ? isOptional : typeof cell === type) return cell;
     if (type === "int32" && typeof cell === "number" && cell === (cell | 0)) return cell | 0;
     const isGuessed = this.#spec.guessed?.sampled?.some((each) => each.name === name) === true;
-    if (isDateObject(cell) && (type === "timestamp" || (type === "date" && isGuessed))) return cell;
+    if (isDateObject(cell)) {
+      if (type === "date" && isWholeDay(cell)) return dateField(cell, field);
+      const time = timeOfCell(cell, field.timeZone);
+      if (type === "timestamp") return dateField(time, field);
+      if (type === "date" && isGuessed) return time;
+      const exact = isExactTime(type) ? exactTimeOf(time, type) : undefined;
+      if (exact !== undefined) return exact;
+    }
     // Spreadsheets show 15 digits, which hides the error in a result such as 0.1 + 0.2.
     const isRounded = type !== "string" && typeof cell === "number" && !Number.isInteger(cell);
     const text = textOfCell(isRounded ? Number(cell.toPrecision(15)) : cell);
@@ -122,6 +146,8 @@ export class SheetRecords {
     const misfit = (): FanfoldError => problem(`${shown()}; to read the column as text, use ${asText(name)}`);
     if (isGuessed && field.dateFormat === undefined && !(type === "number" && isNumberCell(text)))
       throw misfit();
+    const date = isGuessed && type === "date" ? guessedDateValue(text.trim(), field) : undefined;
+    if (date !== undefined) return date;
     // The advice of CSV names options that only that format has.
     return declaredCellValue(text, field, {}, (reason) =>
       isGuessed || /csv\(\{ (?!dateFormat)/.test(reason)

@@ -1,7 +1,7 @@
 /** Streams the cells of a sheet, each with the type that it is stored with. */
 
-import { isDateObject } from "@fanfold/job";
-import { readIso } from "../values/date-pattern.js";
+import { dateOfMoment, dayAt, finerNanosOf, fineTimeAt, isDateObject, ZoneOffsets } from "@fanfold/job";
+import { isoMoment } from "../values/date-pattern.js";
 import { serialValue } from "./serial-dates.js";
 import { checkSize, type Sheet, type Workbook } from "./workbook.js";
 import { type Attributes, CellText, parsePart, type XmlListener } from "./xml-part.js";
@@ -44,6 +44,23 @@ export function isFilled(cell: Cell): boolean {
 
 export function textOfCell(cell: Cell): string {
   return isDateObject(cell) ? cell.toISOString().replace("T00:00:00.000Z", "") : String(cell ?? "");
+}
+
+/** The few cells whose times are stored with an offset. All others show a local clock. */
+const absoluteTimes = new WeakSet<Date>();
+
+function isoCell(text: string): Date | undefined {
+  const moment = isoMoment(text);
+  const date = moment && dateOfMoment(moment);
+  if (date === undefined || Number.isNaN(date.getTime())) return undefined;
+  if ((moment!.zoneSeconds ?? moment!.zoneName) !== undefined) absoluteTimes.add(date);
+  return /[T ]/i.test(text) ? date : dayAt(date.getTime());
+}
+
+/** Returns the time that a cell stands for in a zone. */
+export function timeOfCell(cell: Date, timeZone: string | undefined): Date {
+  if (timeZone === undefined || absoluteTimes.has(cell)) return cell;
+  return fineTimeAt(cell.getTime() - ZoneOffsets.of(timeZone)!.at(cell.getTime()), finerNanosOf(cell));
 }
 
 /** Returns a name such as `AB12`. Columns are counted from 0. */
@@ -123,8 +140,8 @@ class SheetListener implements XmlListener {
     const { texts, kinds, epoch } = this.#book;
     if (type === "s") return texts[Number(text)];
     if (type === "b") return text === "1" || text === "true";
-    const number = type === "n" ? Number(text) : type === "d" ? readIso(text) : undefined;
-    if (number === undefined || Number.isNaN(number)) return text;
-    return type === "d" ? new Date(number) : serialValue(number, kinds[Number(style)] ?? "number", epoch);
+    if (type === "d") return isoCell(text) ?? text;
+    const number = type === "n" ? Number(text) : Number.NaN;
+    return Number.isNaN(number) ? text : serialValue(number, kinds[Number(style)] ?? "number", epoch);
   }
 }

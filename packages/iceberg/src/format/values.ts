@@ -105,10 +105,7 @@ export function fromText(type: string, text: string): Value {
 
 function parsed(type: string, text: string): Value | undefined {
   const [kind, declared, isInteger] = [kindOf(type), scalarTypeOf(type), /^-?\d+$/.test(text)];
-  if (isExactTime(declared)) {
-    const ms = folderDate(text).getTime();
-    return Number.isNaN(ms) ? undefined : exactTimeOf(ms, /\.(\d{1,9})/.exec(text)?.[1] ?? "", declared);
-  }
+  if (isExactTime(declared)) return exactTimeOf(folderDate(text), declared);
   switch (kind) {
     case "boolean":
       return ["true", "false"].includes(text) ? text === "true" : undefined;

@@ -133,7 +133,7 @@ function sourceBounds(
   const end = startMsOf(name, (max as number) + 1);
   return type === "date"
     ? { kind: "day", min: first, max: end - msPerDay }
-    : { kind: "time", min: first, max: end - 1 };
+    : { kind: "time", min: first, max: end - 1, unitsPerMs: Number(unitsPerMsOf(type)) };
 }
 
 function storedBounds(type: string, min: Value, max: Value): StoredBounds | undefined {
@@ -143,5 +143,5 @@ function storedBounds(type: string, min: Value, max: Value): StoredBounds | unde
   if (kind === "date") return { kind: "day", min: Number(min) * msPerDay, max: Number(max) * msPerDay };
   if (!kind.startsWith("timestamp")) return undefined;
   const msOf = (time: Value): number => Number(floorDivided(time as bigint, unitsPerMsOf(type)));
-  return { kind: "time", min: msOf(min), max: msOf(max) };
+  return { kind: "time", min: msOf(min), max: msOf(max), unitsPerMs: Number(unitsPerMsOf(type)) };
 }

@@ -1,14 +1,6 @@
 /** Finds a table's columns in a data file by their ids ("Column Projection" in the Iceberg Table Spec). */
-import {
-  type Constant,
-  decimalText,
-  isoText,
-  msPerDay,
-  timeText,
-  uuidText,
-  type ViewColumn,
-} from "@fanfold/formats";
-import { type DecimalType, digitsOf, isExactTime } from "@fanfold/job";
+import { type Constant, decimalText, msPerDay, timeText, uuidText, type ViewColumn } from "@fanfold/formats";
+import { type DecimalType, dayAt, digitsOf, isExactTime, timeOfNanos } from "@fanfold/job";
 import type { SchemaElement } from "hyparquet";
 import { declarationOf, type Field, kindOf, partsOf, scalarTypeOf } from "../format/schema.js";
 import { fromBytes, fromText, unitsPerMsOf, type Value } from "../format/values.js";
@@ -151,10 +143,9 @@ function inRow(type: string, value: Value): unknown {
   const [kind, declared] = [kindOf(type), scalarTypeOf(type)];
   if (kind === "uuid") return uuidText(value);
   if (kind === "time") return timeText(1000n * (value as bigint));
-  if (kind === "date") return new Date((value as number) * msPerDay);
+  if (kind === "date") return dayAt((value as number) * msPerDay);
   if (kind === "decimal") return decimalText(value as bigint, digitsOf(declared as DecimalType).scale);
   if (kind === "long") return Number.isSafeInteger(Number(value)) ? Number(value) : value;
   if (!isExactTime(declared)) return typeof value === "object" ? new Uint8Array(value) : value;
-  const [time, perMs] = [value as bigint, unitsPerMsOf(type)];
-  return time % perMs === 0n ? new Date(Number(time / perMs)) : isoText((time * 1_000_000n) / perMs);
+  return timeOfNanos(((value as bigint) * 1_000_000n) / unitsPerMsOf(type));
 }

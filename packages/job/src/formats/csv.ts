@@ -117,6 +117,7 @@ export const csvOptions: OptionNames<CsvOptions & FieldOptions<FlatFields>> = {
   spreadsheet: ["excel"],
   fields: [],
   dateFormat: [],
+  timeZone: ["tz"],
   compression: [],
   ...textOptions,
 };

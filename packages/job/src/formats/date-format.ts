@@ -1,20 +1,30 @@
 /** The option `dateFormat` of `csv()` and `jsonLines()`: patterns with the letters of Unicode TR 35, as in Java and date-fns. */
+
 import { type ExactTimeType, type ExactType, isDecimalType, isExactTime } from "./exact-types.js";
 import { formatInvalid } from "./format-invalid.js";
+import { withLeaves } from "./nested-values.js";
 import { type FieldSpec, isDateType, type NestedSpec } from "./schema.js";
+import { checkTimeZone } from "./zone-offsets.js";
 
 export interface DateOptions {
   /**
    * How dates and timestamps are written if not in ISO 8601: a pattern such as `"dd.MM.yyyy"` or `"M/d/yyyy h:mm a"`, or one for each
-   * field, as in `{ day: "dd.MM.yyyy" }`. Times without a zone are in UTC.
+   * field, as in `{ day: "dd.MM.yyyy" }`.
    */
   readonly dateFormat?: string | Readonly<Record<string, string>>;
+  /**
+   * The zone of times that have no offset, such as `"Europe/Berlin"`. Default: UTC. A time that occurs twice or never has the offset from
+   * before that change of the clocks, as in Temporal. It does not apply to days, or to the names of partition folders.
+   */
+  readonly timeZone?: string;
 }
 
 /** How a writer formats Dates and the values of exact types. */
 export interface DateColumns {
   /** The pattern for columns that are not listed. */
   readonly dateFormat?: string;
+  /** The zone of the times that are written without an offset. */
+  readonly timeZone?: string;
   readonly columns: readonly DateColumn[];
 }
 
@@ -146,12 +156,16 @@ function isTime(type: string): type is "date" | "timestamp" | ExactTimeType {
   return isDateType(type) || isExactTime(type);
 }
 
-/** Applies `dateFormat` to the declared fields. @throws `JOB_INVALID` */
+/** Applies `dateFormat` and `timeZone` to the declared fields. @throws `JOB_INVALID` */
 export function datedFields(
   owner: string,
   fields: readonly FieldSpec[] | undefined,
-  { dateFormat }: DateOptions,
+  { dateFormat, timeZone }: DateOptions,
 ): DatedFields {
+  checkTimeZone(owner, timeZone);
+  const zone = timeZone === undefined ? {} : { timeZone };
+  const zoned = (field: FieldSpec): FieldSpec =>
+    withLeaves(field, (leaf) => (isTime(leaf.type) ? { ...leaf, ...zone } : leaf)) as FieldSpec;
   const isByField = typeof dateFormat === "object" && dateFormat !== null;
   const patterns = new Map(isByField ? Object.entries(dateFormat) : []);
   const general = isByField || dateFormat === undefined ? {} : { dateFormat };
@@ -177,8 +191,11 @@ export function datedFields(
   const sharing = isShared ? ({ sharesDateFormat: true } as const) : {};
   return {
     fields: fields?.map((field) =>
-      isTime(field.type) ? { ...field, ...formatOf(field.name), ...sharing } : field,
+      zoned(isTime(field.type) ? { ...field, ...formatOf(field.name), ...sharing } : field),
     ),
-    dates: columns.length === 0 && dateFormat === undefined ? undefined : { ...general, columns },
+    dates:
+      columns.length === 0 && (dateFormat ?? timeZone) === undefined
+        ? undefined
+        : { ...general, ...zone, columns },
   };
 }

@@ -6,6 +6,7 @@ import { checkFolderNames } from "./in-folders.js";
 import { mergeModeOf, mergeOptionsProblem } from "./merge-options.js";
 import { withLeaves } from "./nested-values.js";
 import { type ColumnRecord, type ColumnSpec, columnSpecs, type NestedColumns, nestingOf } from "./schema.js";
+import { checkTimeZone } from "./zone-offsets.js";
 
 export interface DeltaOptions<F extends NestedColumns> {
   /** Reading: the columns to read, with partition columns like any other. Writing: all columns of the table, or with `update` some. */
@@ -106,8 +107,7 @@ export function delta(options: GivenOptions = {}): Reader<unknown> & Writer {
   const fields = options.fields && columnSpecs("delta", options.fields);
   if (version !== undefined && !(Number.isSafeInteger(version) && version >= 0))
     throw formatInvalid("delta: version must be a whole number of at least 0");
-  if (timeZone !== undefined && !isTimeZone(timeZone))
-    throw formatInvalid('delta: timeZone must be the name of a time zone, such as "Europe/Berlin"');
+  checkTimeZone("delta", timeZone);
   if (!Array.isArray(names) || names.length > 0) checkFolderNames("delta: partitionBy", names);
   const unknown = names.find((name) => !fields?.some((field) => field.name === name));
   if (unknown !== undefined)
@@ -195,12 +195,4 @@ function upsertOf(options: GivenOptions, fields: readonly ColumnSpec[]): UpsertS
     ...(options.wholeGroups && { wholeGroups: true }),
     ...(options.eraseMissing && { eraseMissing: true }),
   };
-}
-
-function isTimeZone(timeZone: string): boolean {
-  try {
-    return Intl.DateTimeFormat("en-US", { timeZone }) !== undefined;
-  } catch {
-    return false;
-  }
 }

@@ -1,4 +1,5 @@
 /** The declared types that keep every digit: times as bigints, and decimals as text. */
+import { epochNanosOf, finerNanosOf } from "../values/dates.js";
 
 export type ExactTimeType = "timestamp_us" | "timestamp_ns";
 /** A decimal with its precision (all digits) and scale (digits after the point). */
@@ -63,13 +64,9 @@ export function unitsPerMs(type: ExactTimeType): bigint {
   return type === "timestamp_us" ? 1000n : 1_000_000n;
 }
 
-/**
- * Returns a time in the type's unit; undefined if it has finer digits.
- *
- * @param fraction all digits of the fraction of its second. The first three are part of `ms` too.
- */
-export function exactTimeOf(ms: number, fraction: string, type: ExactTimeType): bigint | undefined {
-  const digits = type === "timestamp_us" ? 6 : 9;
-  if (/[1-9]/.test(fraction.slice(digits))) return undefined;
-  return BigInt(ms) * unitsPerMs(type) + BigInt(fraction.padEnd(digits, "0").slice(3, digits));
+/** Returns a time in the type's unit; undefined if it is invalid or has finer digits. */
+export function exactTimeOf(date: Date, type: ExactTimeType): bigint | undefined {
+  if (Number.isNaN(date.getTime())) return undefined;
+  if (type === "timestamp_ns") return epochNanosOf(date);
+  return finerNanosOf(date) % 1000 === 0 ? epochNanosOf(date) / 1000n : undefined;
 }

@@ -167,6 +167,8 @@ export interface XlsxSpec {
   readonly nulls?: readonly string[];
   readonly maxBytes?: number;
   readonly fields?: readonly FieldSpec[];
+  /** The zone of the times in cells. Default: UTC. */
+  readonly timeZone?: string;
 }
 
 export interface ParquetSpec {

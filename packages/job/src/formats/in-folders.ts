@@ -1,14 +1,14 @@
 /** Partitioned tables in the layout of Hive, Spark and DuckDB: `date=2026-12-21/country=de/`. */
 
 import { type OptionNames, warned } from "../errors/option-names.js";
-import { isDateObject } from "../values/realms.js";
+import { asDate, type TemporalTime } from "../values/temporal.js";
 import type { FolderSpec, FolderValue, Reader, Writer } from "./format.js";
 import { readerFacts } from "./format-facts.js";
 import { formatInvalid } from "./format-invalid.js";
 
 export interface InFoldersOptions<N extends string> {
   /** Reading: the folders to read, by column. Files in other folders are not opened. */
-  readonly only?: Readonly<Partial<Record<N, readonly (FolderValue | bigint | Date)[]>>>;
+  readonly only?: Readonly<Partial<Record<N, readonly (FolderValue | bigint | Date | TemporalTime)[]>>>;
   /**
    * Reading: partition values that mean null, in addition to Hive's default partition name. By default, `NULL` (which
    * DuckDB writes) means null in columns that are not declared as text.
@@ -89,8 +89,9 @@ function chosenValues(column: string, values: unknown): readonly FolderValue[] {
     if (typeof value === "number" && Number.isFinite(value)) return Object.is(value, -0) ? 0 : value;
     if (typeof value === "bigint" && Number.isSafeInteger(Number(value))) return Number(value);
     if (typeof value === "number" || typeof value === "bigint") return String(value);
-    if (isDateObject(value) && !Number.isNaN(value.getTime()))
-      return value.toISOString().replace("T00:00:00.000Z", "");
+    const date = asDate(value);
+    if (date !== undefined && !Number.isNaN(date.getTime()))
+      return date.toISOString().replace("T00:00:00.000Z", "");
     throw formatInvalid(
       `inFolders: only.${column}[${index}] cannot be used in a folder name; use well-formed text, a number, a boolean, a valid Date or null`,
     );

@@ -16,6 +16,8 @@ export interface IsoSyntax {
   readonly fractionDigitsMax: number;
   /** Must match all text after the time, if there is any. That text is a zone, which may follow a space. */
   readonly zones: RegExp;
+  /** Whether a zone's name may follow in brackets, as Temporal and Java write it: `+01:00[Europe/Berlin]`. */
+  readonly takesZoneNames?: true;
 }
 
 /**
@@ -30,7 +32,7 @@ export function parseIso(text: string, syntax: IsoSyntax): Moment | undefined {
     hour: 0,
     minute: 0,
     second: 0,
-    zoneSeconds: 0,
+    zoneSeconds: undefined,
     fraction: undefined,
   };
   // This is where the year ends, unless it has a sign or the date is in the basic form.
@@ -43,12 +45,18 @@ export function parseIso(text: string, syntax: IsoSyntax): Moment | undefined {
   const timeEnd = readTime(text, dateEnd + 1, isBasic ? 0 : 1, syntax, moment);
   if (timeEnd === noMatch) return undefined;
   if (timeEnd === text.length) return moment;
-  const zone = text.slice(timeEnd);
+  let zone = text.slice(timeEnd);
+  const named = syntax.takesZoneNames && zone.endsWith("]") ? zoneName.exec(zone) : null;
+  if (named !== null) [zone, moment.zoneName] = [zone.slice(0, named.index), named[1]!];
   // The basic form has no spaces.
   if (!syntax.zones.test(zone) || (isBasic && text.includes(" "))) return undefined;
-  moment.zoneSeconds = secondsOfZone(zone[0] === " " ? zone.slice(1) : zone);
+  const offset = zone[0] === " " ? zone.slice(1) : zone;
+  if (offset !== "") moment.zoneSeconds = secondsOfZone(offset);
   return moment;
 }
+
+/** A calendar may follow the name. It does not change the meaning of the date, which is always in the ISO calendar. */
+const zoneName = /\[!?([\w/:+-]+)\](?:\[!?u-ca=[\w-]+\])?$/;
 
 /** The result of the functions below for text that does not fit. Each `read…` function otherwise returns the position after its part. */
 const noMatch = -1;
@@ -88,10 +96,13 @@ function readDate(text: string, firstEnd: number, syntax: IsoSyntax, moment: Mom
 
 /** `colons` is the number of colons between two parts of the time: 1, or 0 in the basic form. */
 function readTime(text: string, start: number, colons: 0 | 1, syntax: IsoSyntax, moment: Moment): number {
-  moment.hour = timePartAt(text, start, 0);
-  moment.minute = timePartAt(text, start + 2, colons);
+  // Spreadsheets write an hour with one digit.
+  const isShort = colons === 1 && codeAt(text, start + 1) === colonCode;
+  const hourEnd = start + (isShort ? 1 : 2);
+  moment.hour = isShort ? digitAt(text, start) : timePartAt(text, start, 0);
+  moment.minute = timePartAt(text, hourEnd, colons);
   if (moment.hour === noMatch || moment.minute === noMatch) return noMatch;
-  const minuteEnd = start + 4 + colons;
+  const minuteEnd = hourEnd + 2 + colons;
   const second = timePartAt(text, minuteEnd, colons);
   if (second === noMatch) return syntax.requiresSeconds ? noMatch : minuteEnd;
   moment.second = second;

@@ -33,6 +33,7 @@ export const jsonOptions: OptionNames<Omit<JsonLinesOptions, "bigints">> = {
   at: [],
   longNumbers: [],
   dateFormat: [],
+  timeZone: ["tz"],
   compression: [],
 };
 

@@ -1,4 +1,6 @@
 /** Converts the parts of a date to a time. Both the ISO 8601 parser and the patterns of `dateFormat` use it. */
+import { fineTimeAt } from "../values/dates.js";
+import { ZoneOffsets } from "./zone-offsets.js";
 
 /** The parts of a date as they are written, not yet checked. */
 export interface Moment {
@@ -8,7 +10,10 @@ export interface Moment {
   hour: number;
   minute: number;
   second: number;
-  zoneSeconds: number;
+  /** The offset from UTC, if the text has one. */
+  zoneSeconds: number | undefined;
+  /** The zone that the text names in brackets. */
+  zoneName?: string;
   /** Set only for a time on a 12-hour clock: whether it is PM. */
   isAfternoon?: boolean;
   /** The day of the week, where 0 is Sunday. */
@@ -16,9 +21,6 @@ export interface Moment {
   /** The digits after the seconds. */
   fraction?: string | undefined;
 }
-
-/** Called with all digits of a fractional second if a Date cannot hold them. */
-export type OnCut = (fraction: string) => void;
 
 /** Returns the offset of a zone such as `Z`, `+02`, `-0530` or `+00:53:28`; NaN if it is out of range. */
 export function secondsOfZone(text: string): number {
@@ -41,26 +43,56 @@ const msPerCycle = 146_097 * 86_400_000;
 /** The range of a Date, in milliseconds before and after 1970. */
 const timeMax = 8.64e15;
 
-/** Returns milliseconds since 1970; NaN for a day or time that does not exist, or that a Date cannot hold. */
-export function timeOf(moment: Moment, onCut?: OnCut): number {
-  const { year, month, day, hour, minute, second, fraction, weekday, zoneSeconds } = moment;
+/**
+ * Returns whole milliseconds since 1970; NaN for a day or time that does not exist, or that a Date cannot hold.
+ * @param timeZone the zone of a time that has none. Default: UTC.
+ */
+export function timeOf(moment: Moment, timeZone?: string): number {
+  const { year, month, day, hour, minute, second, fraction, weekday } = moment;
   const isLeap = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
   const days = month === 2 && isLeap ? 29 : (daysOfMonths[month - 1] ?? 0);
   if (day < 1 || day > days || hour > 23 || minute > 59 || second > 59) return Number.NaN;
   // Shift the years 0 to 99 by one 400-year cycle, because Date.UTC would read them as 1900 to 1999.
   const cycles = year >= 0 && year < 100 ? 1 : 0;
-  const ms = fraction === undefined ? 0 : millisecondsOf(fraction);
+  const ms = fraction === undefined ? 0 : digitsAt(fraction, 0, 3);
   const local = Date.UTC(year + cycles * 400, month - 1, day, hour, minute, second, ms) - cycles * msPerCycle;
   if (weekday !== undefined && weekday !== new Date(local).getUTCDay()) return Number.NaN;
-  const time = local - zoneSeconds * 1000;
-  if (!(Math.abs(time) <= timeMax)) return Number.NaN;
-  if (fraction !== undefined && fraction.length > 3 && Number(fraction.slice(3)) > 0) onCut?.(fraction);
-  return time;
+  const time = local - offsetMsOf(moment, local, timeZone);
+  return Math.abs(time) <= timeMax ? time : Number.NaN;
 }
 
-/** Converts the digits of a fractional second, of which only the first three count. */
-function millisecondsOf(fraction: string): number {
-  let ms = 0;
-  for (let at = 0; at < 3; at += 1) ms = ms * 10 + (at < fraction.length ? fraction.charCodeAt(at) - 48 : 0);
-  return ms;
+/** The last offset with seconds was given up in 1972. */
+const wholeMinutesYear = 1973;
+
+function offsetMsOf({ zoneSeconds, zoneName, year }: Moment, local: number, timeZone?: string): number {
+  if (zoneSeconds === undefined) {
+    const zone = zoneName ?? timeZone;
+    return zone === undefined ? 0 : (ZoneOffsets.of(zone)?.at(local) ?? Number.NaN);
+  }
+  const written = zoneSeconds * 1000;
+  if (zoneName === undefined || year >= wholeMinutesYear) return written;
+  // Temporal writes offsets rounded to minutes.
+  const exact = ZoneOffsets.of(zoneName)?.at(local) ?? written;
+  return Math.abs(exact - written) <= 30_000 ? exact : written;
+}
+
+/** Like `timeOf`, with all digits. The Date is also invalid if they are finer than nanoseconds. */
+export function dateOfMoment(moment: Moment, timeZone?: string): Date {
+  const time = isFinerThanNanos(moment) ? Number.NaN : timeOf(moment, timeZone);
+  const { fraction = "" } = moment;
+  return fraction.length <= 3 || Number.isNaN(time)
+    ? new Date(time)
+    : fineTimeAt(time, digitsAt(fraction, 3, 9));
+}
+
+export function isFinerThanNanos({ fraction = "" }: Moment): boolean {
+  return fraction.length > 9 && /[1-9]/.test(fraction.slice(9));
+}
+
+/** Returns the number that some digits of a fractional second make. Those that it lacks are zeros. */
+function digitsAt(fraction: string, start: number, end: number): number {
+  let value = 0;
+  for (let at = start; at < end; at += 1)
+    value = value * 10 + (at < fraction.length ? fraction.charCodeAt(at) - 48 : 0);
+  return value;
 }

@@ -257,6 +257,8 @@ export interface ColumnSpec {
   readonly isDecimal?: true;
   /** Set if the values of a `date` are `PlainDate`s, and those of a `timestamp` `Instant`s. */
   readonly isTemporal?: true;
+  /** The zone of the times that a text has without an offset. Default: UTC. It does not apply to a `date`. */
+  readonly timeZone?: string;
   /** Present for a nested type, except an array of scalars. `type` is then `any`. */
   readonly nested?: NestedSpec;
   /** Set for a guessed type, which writers widen for later values. It is `empty` if the sample has no value. */
@@ -352,9 +354,14 @@ export function isInferred({ type, nested }: ColumnSpec): boolean {
   return type === "any" && nested === undefined;
 }
 
+/** The type of a column's values or elements, as it is declared. */
+export function scalarTypeText({ type, isTemporal }: Pick<ColumnSpec, "type" | "isTemporal">): string {
+  return !isTemporal ? type : type === "date" ? "plain_date" : "instant";
+}
+
 /** The column's type as it is declared, without the `?` at its end. */
-export function columnTypeText({ type: own, isTemporal, elements }: ColumnSpec): string {
-  const type = !isTemporal ? own : own === "date" ? "plain_date" : "instant";
+export function columnTypeText(column: ColumnSpec): string {
+  const [type, { elements }] = [scalarTypeText(column), column];
   return elements === undefined ? type : `${type}${elements.areOptional ? "?" : ""}[]`;
 }
 
@@ -390,6 +397,8 @@ export interface FieldSpec {
   readonly isDecimal?: true;
   /** Set if the values of a `date` are `PlainDate`s, and those of a `timestamp` `Instant`s. */
   readonly isTemporal?: true;
+  /** The zone of the times that a text has without an offset. Default: UTC. It does not apply to a `date`. */
+  readonly timeZone?: string;
   readonly nested?: NestedSpec;
   /** The path of a nested JSON value. Default: the field's name. */
   readonly path?: readonly string[];

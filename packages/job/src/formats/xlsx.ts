@@ -4,7 +4,7 @@ import type { Reader, Writer, XlsxSpec, XlsxWriterSpec } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
 import { type DeclaredRecord, type FieldOptions, type FlatFields, fieldSpecs } from "./schema.js";
 
-/** The options of `xlsx()`. `dateFormat` applies to dates that are stored as text. Writing uses only `sheet` and `fields`. */
+/** The options of `xlsx()`. `dateFormat` applies to dates that are stored as text. Writing uses only `sheet`, `fields` and `timeZone`. */
 export interface XlsxOptions extends DateOptions {
   /** The name of the sheet, or its position, counted from 1. Default: the first visible sheet that has data, or `Sheet1` when writing. */
   readonly sheet?: string | number;
@@ -29,13 +29,14 @@ export const xlsxOptions: OptionNames<XlsxOptions & FieldOptions<FlatFields>> = 
   maxBytes: ["maxSize"],
   fields: [],
   dateFormat: [],
+  timeZone: ["tz"],
 };
 
 /**
  * Reads one sheet of each Excel workbook, as objects by column name. Columns are named as in `csv()`, and empty rows are skipped.
  * With `fields`, it reads only those columns, as the declared types. Otherwise each cell has its own type, and `T` is not checked.
  *
- * Dates are `Date`s in UTC. Times of day and durations are strings, such as `"09:30:00"`. A formula gives the result that was saved
+ * Dates are `Date`s, whose times are in UTC or `timeZone`. Times of day and durations are strings, such as `"09:30:00"`. A formula gives the result that was saved
  * with it, and an error its text, such as `"#DIV/0!"`. In optional fields other than strings, errors and marks such as `NA` are missing values.
  *
  * One task reads each workbook, and streams its rows. Encrypted workbooks, `.xls` and `.xlsb` are not supported.
@@ -57,10 +58,10 @@ export function xlsx(
   options: XlsxOptions & Partial<FieldOptions<FlatFields>> = {},
 ): Reader<unknown> & Writer {
   checkValues(options);
-  const { sheet, header, skip, nulls, maxBytes } = options;
+  const { sheet, header, skip, nulls, maxBytes, timeZone } = options;
   const declared = options.fields === undefined ? undefined : fieldSpecs("xlsx", options.fields);
   const { fields, dates } = datedFields("xlsx", declared, options);
-  const told = Object.entries({ sheet, header, skip, nulls, maxBytes, fields });
+  const told = Object.entries({ sheet, header, skip, nulls, maxBytes, timeZone, fields });
   const reader: XlsxSpec = {
     kind: "xlsx",
     ...Object.fromEntries(told.filter(([, value]) => value !== undefined)),

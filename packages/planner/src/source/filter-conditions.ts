@@ -2,16 +2,21 @@
  * Extracts conditions such as `row.price > 10` from a filter function. Each compares a field with a constant,
  * and holds for every row that passes the filter.
  */
+
 import {
+  asDate,
   type ColumnSpec,
   type Comparison,
   type FieldCondition,
+  finerNanosOf,
   isDateObject,
   isDateType,
   isExactTime,
+  timeKindOf,
 } from "@fanfold/job";
+import { numberOfDate, temporalFrom } from "./constant-calls.js";
 import { type ResolvedFunction, timeReceiver } from "./plan-constants.js";
-import { type AnyNode, type FunctionNode, sourceOf } from "./syntax-tree.js";
+import { type AnyNode, type FunctionNode, nameOf, sourceOf } from "./syntax-tree.js";
 
 export interface FilterConditions {
   readonly where: readonly FieldCondition[];
@@ -84,6 +89,7 @@ class Terms {
   }
 
   isInert(node: AnyNode): boolean {
+    if (this.#temporalCall(node) !== undefined) return true;
     if (node.type === "UnaryExpression" && node.operator === "!") return this.isInert(node.argument);
     if (
       node.type === "LogicalExpression" ||
@@ -97,6 +103,13 @@ class Terms {
   }
 
   conditionOf(node: AnyNode): FieldCondition | undefined {
+    const condition = this.#temporalCondition(node) ?? this.#plainCondition(node);
+    return condition && Math.max(condition.value.length, condition.field.length) <= valueCharsMax
+      ? condition
+      : undefined;
+  }
+
+  #plainCondition(node: AnyNode): FieldCondition | undefined {
     if (node.type !== "BinaryExpression") return undefined;
     const sides = [node.left, node.right];
     const at = sides.findIndex((side) => this.#fieldOf(side) !== undefined);
@@ -104,22 +117,82 @@ class Terms {
     if (is === undefined) return undefined;
     const [field, given] = [this.#fieldOf(sides[at]!)!, this.#filter.evaluate(sides[1 - at]!)];
     const type = typeOf(field, given);
-    const value = String(isDateObject(given) ? given.getTime() : given);
-    return type === undefined || Math.max(value.length, field.name.length) > valueCharsMax
-      ? undefined
-      : { field: field.name, is, type, value };
+    const value = String(isDateObject(given) ? numberOfDate(given) : given);
+    return type && { field: field.name, is, type, value };
+  }
+
+  /** Understands `row.day.equals(x)`, and a comparison of `compare(row.at, x)` with 0. */
+  #temporalCondition(node: AnyNode): FieldCondition | undefined {
+    if (node.type !== "BinaryExpression") {
+      const call = this.#temporalCall(node);
+      return call?.name === "equals" ? temporalCondition(call, "===") : undefined;
+    }
+    const sides = [node.left, node.right];
+    const at = sides.findIndex((side) => this.#temporalCall(side)?.name === "compare");
+    if (at < 0 || this.#filter.evaluate(sides[1 - at]!) !== 0) return undefined;
+    const call = this.#temporalCall(sides[at]!)!;
+    const is = meanings[node.operator]?.[at === call.position ? 0 : 1];
+    return is && temporalCondition(call, is);
+  }
+
+  /** Recognizes a call of `compare` or `equals` with a Temporal field and a constant, if it cannot throw. */
+  #temporalCall(node: AnyNode): TemporalCall | undefined {
+    if (node.type !== "CallExpression" || node.callee.type !== "MemberExpression") return undefined;
+    const { callee } = node;
+    const name = nameOf(callee.property, callee.computed);
+    if (name !== "compare" && name !== "equals") return undefined;
+    const operands: readonly AnyNode[] =
+      name === "equals" ? [callee.object, ...node.arguments] : node.arguments;
+    const position = operands.findIndex((operand) => this.#named(operand)?.isTemporal);
+    if (operands.length !== 2 || position < 0) return undefined;
+    const field = this.#named(operands[position]!)!;
+    const [kind, given] = [
+      field.type === "date" ? ("PlainDate" as const) : ("Instant" as const),
+      this.#filter.evaluate(operands[1 - position]!),
+    ];
+    const isOfKind =
+      name === "compare"
+        ? this.#filter.temporalFunction(callee)?.kind === kind
+        : position === 0 || timeKindOf(given) === kind;
+    const constant = isOfKind && !field.isOptional ? asDate(temporalFrom(kind, given)) : undefined;
+    return constant && { name, field, position, constant };
+  }
+
+  /** Returns the field that an expression reads, unless it is a list. */
+  #named(node: AnyNode): ColumnSpec | undefined {
+    const name = sourceOf(node, this.#filter.tree.params[0]);
+    const field = this.#fields.find((each) => each.name === name);
+    return field?.elements === undefined ? field : undefined;
   }
 
   /** Returns the field that an expression reads, if its values are scalars or Dates. */
   #fieldOf(node: AnyNode): ColumnSpec | undefined {
     const date = timeReceiver(node);
-    const name = sourceOf(date ?? node, this.#filter.tree.params[0]);
-    const field = this.#fields.find((each) => each.name === name);
-    if (field === undefined || field.elements !== undefined || field.type === "any" || field.type === "bytes")
+    const field = this.#named(date ?? node);
+    // Comparing a Temporal value with an operator throws.
+    if (field === undefined || field.isTemporal || field.type === "any" || field.type === "bytes")
       return undefined;
     // An optional date does not qualify, because calling `getTime` on a missing value throws.
     return date === undefined || (isDateType(field.type) && !field.isOptional) ? field : undefined;
   }
+}
+
+interface TemporalCall {
+  readonly name: "compare" | "equals";
+  readonly field: ColumnSpec;
+  /** Whether the field is the first or the second operand, counted from 0. */
+  readonly position: number;
+  readonly constant: Date;
+}
+
+/**
+ * Temporal compares nanoseconds, and two times that differ by some may have the same double. So a comparison stays strict only
+ * for days, and for `<` with whole milliseconds, as the minimum of bounds has them.
+ */
+function temporalCondition({ field, constant }: TemporalCall, given: Comparison): FieldCondition {
+  const isExact = field.type === "date" || (given === "<" && finerNanosOf(constant) === 0);
+  const is = isExact ? given : given === "<" ? "<=" : given === ">" ? ">=" : given;
+  return { field: field.name, is, type: "time", value: String(numberOfDate(constant)) };
 }
 
 /**

@@ -7,7 +7,14 @@
 import { isDateObject } from "@fanfold/job";
 import type { PipelineSteps } from "../pipeline-steps.js";
 import type { UserFunction } from "../user-function.js";
-import { computed, dateOf, isScalar, resultOfGlobal, resultOfMethod } from "./constant-calls.js";
+import {
+  computed,
+  dateOf,
+  isScalar,
+  resultOfGlobal,
+  resultOfMethod,
+  temporalFrom,
+} from "./constant-calls.js";
 import type { BundledFunctions } from "./function-fields.js";
 import {
   type AnyNode,
@@ -27,6 +34,13 @@ export type Evaluate = (node: AnyNode) => unknown;
 export interface ResolvedFunction {
   readonly tree: FunctionNode;
   readonly evaluate: Evaluate;
+  /** Recognizes a callee such as `Temporal.Instant.compare`. */
+  readonly temporalFunction: (callee: AnyNode) => TemporalFunction | undefined;
+}
+
+export interface TemporalFunction {
+  readonly kind: "Instant" | "PlainDate";
+  readonly name: string | undefined;
 }
 
 export function resolved(
@@ -46,12 +60,19 @@ export function resolved(
     // If the job calls its exported function too, the closure may be that of a call with other parameters.
     const isKnown = !hidesParams && (!isExported || top.isOnlyExported(String(origin!.plan)));
     const constants = new Constants(plan!, top, isKnown ? { given, holders: [params, given[1]] } : undefined);
-    return { tree: places[0]!, evaluate: (node) => constants.valueOf(node) };
+    return resolvedWith(places[0]!, constants);
   }
   const tree = treeOf(f);
   if (tree === undefined) return undefined;
-  const constants = new Constants(tree, top.has(text) ? top : undefined);
-  return { tree, evaluate: (node) => constants.valueOf(node) };
+  return resolvedWith(tree, new Constants(tree, top.has(text) ? top : undefined));
+}
+
+function resolvedWith(tree: FunctionNode, constants: Constants): ResolvedFunction {
+  return {
+    tree,
+    evaluate: (node) => constants.valueOf(node),
+    temporalFunction: (callee) => constants.temporalFunction(callee),
+  };
 }
 
 function placesOf(text: string, plan: UserFunction, tree: FunctionNode): readonly FunctionNode[] {
@@ -134,7 +155,19 @@ class Constants {
     }
   }
 
+  temporalFunction(callee: AnyNode): TemporalFunction | undefined {
+    if (callee.type !== "MemberExpression" || callee.object.type !== "MemberExpression") return undefined;
+    const { object, property, computed: isComputed } = callee.object;
+    const [kind, name] = [nameOf(property, isComputed), nameOf(callee.property, callee.computed)];
+    return this.#isGlobal(object, "Temporal") && (kind === "Instant" || kind === "PlainDate")
+      ? { kind, name }
+      : undefined;
+  }
+
   #result(callee: AnyNode, nodes: readonly AnyNode[], depth: number): unknown {
+    const temporal = this.temporalFunction(callee);
+    if (temporal?.name === "from" && nodes.length === 1)
+      return temporalFrom(temporal.kind, this.valueOf(nodes[0]!, depth));
     const isMethod = callee.type === "MemberExpression" && !callee.computed;
     const receiver = isMethod ? this.valueOf(callee.object, depth) : undefined;
     if (isMethod && receiver !== undefined) {

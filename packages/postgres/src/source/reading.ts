@@ -1,5 +1,5 @@
 /** The checked options of a source, and the transaction in which it reads. */
-import type { ColumnSpec, SourceContext } from "@fanfold/job";
+import { asDate, type ColumnSpec, type SourceContext, timeKindOf } from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedIdentifier } from "../server/quoting.js";
 import { begin, type LocalSettings } from "../server/server.js";
@@ -33,10 +33,17 @@ export async function beginReading(client: Client, { params }: SourceContext): P
     .filter(([name]) => /^[A-Za-z_]\w*$/.test(name))
     .map(([name, value]) => [
       `fanfold.${name}`,
-      typeof value === "object" ? JSON.stringify(value) : String(value),
+      typeof value === "object" ? JSON.stringify(value, withoutZoneName) : String(value),
     ]);
   await begin(client, "ISOLATION LEVEL REPEATABLE READ READ ONLY", {
     ...settings,
     ...Object.fromEntries(given),
   });
+}
+
+/** PostgreSQL reads the text of each Temporal time, except for the names of a zone and a calendar in brackets. */
+function withoutZoneName(this: Readonly<Record<string, unknown>>, key: string, value: unknown): unknown {
+  const kind = timeKindOf(this[key]);
+  if (kind === undefined) return value;
+  return kind === "ZonedDateTime" ? asDate(this[key])!.toISOString() : String(value).replace(/\[.*/, "");
 }

@@ -7,6 +7,9 @@ import {
   type ColumnValueType,
   columnTypeText,
   type DecimalType,
+  dateField,
+  dateOfMoment,
+  dayAt,
   decimalField,
   decimalOf,
   type ExactTimeType,
@@ -18,7 +21,7 @@ import {
   leavesOf,
   nestedValue,
   parseIso,
-  timeOf,
+  scalarTypeText,
   withNumbersAsText,
 } from "@fanfold/job";
 import { PostgresError } from "../server/server-options.js";
@@ -62,16 +65,6 @@ export function columnParser({ id, element, delimiter }: ResolvedType, warn: War
         );
       return (text) => jsonValue(text, onRounded);
     }
-    case typeIds.timestamp:
-    case typeIds.timestamptz:
-      return (text) => {
-        if (/\.\d{4}/.test(text))
-          warn(
-            "cut",
-            'has microseconds, which a Date drops; declare it as "timestamp_us" to keep them in a bigint, or declare it as "string"',
-          );
-        return dateFrom(text);
-      };
     case typeIds.bpchar:
       return (text) => {
         if (text.endsWith(" "))
@@ -108,7 +101,9 @@ const parsers: ReadonlyMap<number, ColumnParser> = new Map<number, ColumnParser>
   [typeIds.oid, Number],
   [typeIds.float4, Number],
   [typeIds.float8, Number],
-  [typeIds.date, dateFrom],
+  [typeIds.date, dayFrom],
+  [typeIds.timestamp, dateFrom],
+  [typeIds.timestamptz, dateFrom],
 ]);
 
 const serverSyntax: IsoSyntax = {
@@ -130,9 +125,14 @@ function dateFrom(text: string): Date | number {
   const moment = parseIso(isBc ? text.slice(0, -" BC".length) : text, serverSyntax);
   // 1 BC is the year 0.
   if (isBc && moment !== undefined) moment.year = 1 - moment.year;
-  const time = moment === undefined ? Number.NaN : timeOf(moment);
-  if (!Number.isNaN(time)) return new Date(time);
+  const date = moment && dateOfMoment(moment);
+  if (date !== undefined && !Number.isNaN(date.getTime())) return date;
   throw new PostgresError(`${text} is outside the range of a Date: declare the column as "string"`);
+}
+
+function dayFrom(text: string): Date | number {
+  const date = dateFrom(text);
+  return typeof date === "number" ? date : dayAt(date.getTime());
 }
 
 /** Elements as `array_out` writes them: `{1,NULL,"a \"b\""}`, nested for each dimension, with bounds in front if they are not 1. */
@@ -218,7 +218,9 @@ export function declaredParser(declared: ColumnSpec, column: ResolvedType, warn:
     if (element !== null)
       throw new PostgresError(`the column ${name} has an array of several dimensions: declare it as "any"`);
     if (elements.areOptional) return undefined;
-    throw new PostgresError(`the column ${name} has null in an array: declare it as "${type}?[]"`);
+    throw new PostgresError(
+      `the column ${name} has null in an array: declare it as "${scalarTypeText(declared)}?[]"`,
+    );
   };
   const parseArray = arrayParser(asText, column.delimiter, warn);
   if (type === "float32" && !elements.areOptional)
@@ -269,7 +271,7 @@ function valueParser(declared: ColumnSpec, undeclared: ColumnParser): ColumnPars
     case "timestamp":
       return (text) => {
         const value = undeclared(text);
-        if (isDateObject(value)) return value;
+        if (isDateObject(value)) return dateField(value, declared);
         throw new PostgresError(
           `the column ${name} has ${text}, which is not a Date: declare it as "string" or "any"`,
         );
@@ -302,7 +304,7 @@ function valueParser(declared: ColumnSpec, undeclared: ColumnParser): ColumnPars
 function exactTimeParser(name: string, type: ExactTimeType): ColumnParser {
   return (text) => {
     const date = dateFrom(text);
-    if (isDateObject(date)) return exactTimeOf(date.getTime(), /\.(\d+)/.exec(text)?.[1] ?? "", type);
+    if (isDateObject(date)) return exactTimeOf(date, type);
     throw new PostgresError(
       `the column ${name} has ${text}, which is not a ${type}: declare it as "string" or "any"`,
     );

@@ -3,7 +3,6 @@ import { warnJob } from "@fanfold/job";
 const codes = {
   rounded: "PRECISION_LOST",
   unsafe: "PRECISION_LOST",
-  cut: "PRECISION_LOST",
   time: "PRECISION_LOST",
   zone: "DATE_AMBIGUOUS",
   order: "DATE_AMBIGUOUS",

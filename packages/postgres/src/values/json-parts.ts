@@ -1,17 +1,20 @@
 /** Converts the parts of a `json` or `jsonb` value to their declared types. It accepts the forms that `to_jsonb` writes. */
 import {
   type ColumnSpec,
+  dateField,
+  dateOfMoment,
   decimalField,
   decimalOf,
   exactTimeOf,
+  finerNanosOf,
   type IsoSyntax,
   isDateType,
   isDecimalType,
   isExactTime,
+  msPerDay,
   type PartRules,
   parseIso,
   partAt,
-  timeOf,
 } from "@fanfold/job";
 import { PostgresError } from "../server/server-options.js";
 
@@ -25,7 +28,6 @@ const jsonSyntax: IsoSyntax = {
   fractionDigitsMax: 9,
   zones: /^(?:Z|[+-]\d\d(?::\d\d)?)?$/,
 };
-const msPerDay = 86_400_000;
 
 /** @param spelled the whole value with its numbers as text, if it has decimals */
 export function jsonParts(spelled: unknown): PartRules {
@@ -34,6 +36,7 @@ export function jsonParts(spelled: unknown): PartRules {
     missing: undefined,
     scalar(value, part, keys) {
       const typed = typedValue(isDecimalType(part.type) ? partAt(spelled, keys) : value, part.type);
+      if (typed !== undefined && isDateType(part.type)) return dateField(typed as Date, part);
       if (typed !== undefined) return isDecimalType(part.type) ? decimalField(typed as string, part) : typed;
       const shown = typeof value === "object" ? "an object or an array" : String(value).slice(0, 100);
       throw error(part, `has ${shown}, which is not of type "${part.type}"`);
@@ -63,7 +66,8 @@ function fromText(text: string, type: ColumnSpec["type"]): unknown {
     return /^\\x(?:[\da-f]{2})*$/.test(text) ? new Uint8Array(Buffer.from(text.slice(2), "hex")) : undefined;
   if (!isDateType(type) && !isExactTime(type)) return type === "string" ? text : undefined;
   const moment = parseIso(text, jsonSyntax);
-  const ms = moment === undefined ? Number.NaN : timeOf(moment);
-  if (Number.isNaN(ms) || (type === "date" && ms % msPerDay !== 0)) return undefined;
-  return isExactTime(type) ? exactTimeOf(ms, /\.(\d+)/.exec(text)?.[1] ?? "", type) : new Date(ms);
+  const date = moment && dateOfMoment(moment);
+  if (date === undefined || Number.isNaN(date.getTime())) return undefined;
+  if (isExactTime(type)) return exactTimeOf(date, type);
+  return type === "date" && (date.getTime() % msPerDay !== 0 || finerNanosOf(date) !== 0) ? undefined : date;
 }

@@ -1,6 +1,6 @@
 /** Guesses the type and the pattern of a column of dates or times. */
-import { DatePattern, patternsFitting, readIso } from "@fanfold/formats";
-import { csv, guessCall } from "@fanfold/job";
+import { DatePattern, isoMoment, patternsFitting } from "@fanfold/formats";
+import { csv, guessCall, isFinerThanNanos, type Moment, timeOf as timeOfMoment } from "@fanfold/job";
 import { asText, noted, warning } from "./notes.js";
 import type { TypeGuess } from "./survey.js";
 
@@ -116,40 +116,42 @@ function otherYears(texts: readonly string[], pattern: string): readonly string[
 }
 
 /** Reads ISO 8601 if there is no pattern. Returns NaN for a text that does not fit. */
-export function timeOf(text: string, pattern?: string, onCut?: (fraction: string) => void): number {
-  return (
-    (pattern === undefined ? readIso(text, onCut) : DatePattern.of(pattern).read(text, onCut)) ?? Number.NaN
-  );
+export function timeOf(text: string, pattern?: string): number {
+  const moment = momentOf(text, pattern);
+  return moment === undefined ? Number.NaN : timeOfMoment(moment);
 }
 
-/** Returns the narrowest type that keeps all digits of the times; undefined unless all texts fit. */
+function momentOf(text: string, pattern: string | undefined): Moment | undefined {
+  return pattern === undefined ? isoMoment(text) : DatePattern.of(pattern).momentOf(text);
+}
+
+/** Returns the type of days or times; undefined unless all texts fit. */
 function guessOf(
   texts: readonly string[],
   pattern: string | undefined,
   name?: string,
 ): TypeGuess | undefined {
-  let digits = 0;
-  const onCut = (fraction: string): void => {
-    digits = Math.max(digits, fraction.replace(/0+$/, "").length);
-  };
+  let isTooFine = false;
   const [from, to] = [Date.UTC(usualYears.first), Date.UTC(usualYears.last + 1)];
   let odd: string | undefined;
   for (const text of texts) {
-    const time = timeOf(text, pattern, onCut);
-    if (!Number.isFinite(time)) return undefined;
+    const moment = momentOf(text, pattern);
+    const time = moment === undefined ? Number.NaN : timeOfMoment(moment);
+    if (Number.isNaN(time)) return undefined;
+    isTooFine ||= isFinerThanNanos(moment!);
     // Databases use the years 1 and 9999 for open ends.
     if ((time < from || time >= to) && ![1, 9999].includes(new Date(time).getUTCFullYear())) odd ??= text;
   }
-  if (digits > 9) return { type: "string", note: "its times are finer than nanoseconds" };
+  if (isTooFine) return { type: "string", note: "its times are finer than nanoseconds" };
   const isDay =
     pattern === undefined ? texts.every((text) => /^[\d-]+$/.test(text)) : !DatePattern.of(pattern).hasTime;
-  const type = digits > 6 ? "timestamp_ns" : digits > 0 ? "timestamp_us" : isDay ? "date" : "timestamp";
+  const type = isDay ? "date" : "timestamp";
   if (odd !== undefined)
     return {
       type,
       ...noted(warning("DATE_AMBIGUOUS", `"${odd}" is read as a date; if it is a code, ${asText(name)}`)),
     };
-  const zoned = texts.find((text) => /:\d\d(?:[.,]\d+)? ?[+-](?!00:?(?:00)?$)[\d:]+$/.test(text));
+  const zoned = texts.find((text) => /:\d\d(?:[.,]\d+)? ?[+-](?!00:?(?:00)?$)[\d:]+$|\]$/.test(text));
   return { type, ...noted(zoned && `converted to UTC, without the offset of "${zoned}"`) };
 }
 

@@ -3,7 +3,7 @@
 import { ColumnNames } from "@fanfold/formats";
 import { FanfoldError, type GuessOptions, nearestName, optionsFor } from "@fanfold/job";
 import { type Note, warning } from "./notes.js";
-import type { FieldGuess, Findings } from "./survey.js";
+import { type FieldGuess, type Findings, isTimeType } from "./survey.js";
 
 /** @throws `JOB_INVALID` for a required field that the input lacks */
 export function withGivenFields<F extends Findings>(found: F, given: GuessOptions): F {
@@ -35,9 +35,8 @@ function declaredField(
     typeof given.dateFormat === "string"
       ? given.dateFormat
       : new Map(Object.entries(given.dateFormat ?? {})).get(name);
-  const isTime = (each = ""): boolean => /^(?:date|timestamp)/.test(each);
-  const dateFormat = isTime(guessed?.type) ? guessed!.dateFormat : told;
-  return { name, type, declared, ...(isTime(type) && dateFormat !== undefined && { dateFormat }) };
+  const dateFormat = isTimeType(guessed?.type) ? guessed!.dateFormat : told;
+  return { name, type, declared, ...(isTimeType(type) && dateFormat !== undefined && { dateFormat }) };
 }
 
 function absent(name: string, names: readonly string[]): FanfoldError {

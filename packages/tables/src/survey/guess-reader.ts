@@ -103,11 +103,10 @@ function openReader(survey: Survey, given: GuessOptions): ReaderSpec {
   };
 }
 
-/** Returns the widest type that gives the values of the sample unchanged. */
+/** Returns the widest type that gives the values of the sample unchanged. Readers themselves accept a time after guessed days. */
 function widened({ parts, ...field }: FieldGuess): FieldGuess {
   const type = field.type
     .replace(/^int32/, "number")
-    .replace(/^date/, "timestamp")
     .replace(/(?<!json|\?)\[\]/, "?[]")
     .replace(/\??$/, "?");
   return { ...field, type, ...(parts && { parts: parts.map(widened) }) };

@@ -224,7 +224,6 @@ function withExactCall(field: FieldGuess): FieldGuess {
     ...part,
     type: type
       .replace(/^(?:number|int32)/, exactAdvice.exec(part.note ?? "")?.[1] ?? "number")
-      .replace(/^timestamp_\w+/, "timestamp")
       .replace(/\??$/, "?"),
     ...(parts && { parts: parts.map(exact) }),
   });

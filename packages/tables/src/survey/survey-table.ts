@@ -85,5 +85,5 @@ function holds(wide: string, narrow: string): boolean {
 }
 
 export function noteOn(type: string): Pick<TypeGuess, "note"> {
-  return isExactTime(type) ? { note: 'a bigint; "timestamp" gives a Date, in milliseconds' } : {};
+  return isExactTime(type) ? { note: 'a bigint; "timestamp" gives a Date' } : {};
 }

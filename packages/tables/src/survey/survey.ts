@@ -92,12 +92,16 @@ export interface Survey extends Findings {
   readonly data?: Split["data"];
 }
 
+export function isTimeType(declared = ""): boolean {
+  return /^(?:date|timestamp|instant|plain_date)/.test(declared);
+}
+
 /** Returns the argument of the format's function. */
 export function optionsOf({ format, options: all, fields }: ReaderCall): Readonly<Record<string, unknown>> {
   if (format === "splitFields") return all;
   const { fields: _fields, dateFormat: _dates, ...options } = all;
   if (fields.length === 0) return options;
-  const dates = fields.filter(({ type }) => /^(date|timestamp)/.test(type));
+  const dates = fields.filter(({ type }) => isTimeType(type));
   const patterns = dates.flatMap(({ name, dateFormat }) =>
     dateFormat === undefined ? [] : [[name, dateFormat] as const],
   );
@@ -217,7 +221,7 @@ export function fieldNamesOf(files: readonly ColumnNames[]): readonly string[] {
 
 /**
  * An exact time is a bigint, which JavaScript compares with a Date without complaint, and wrongly. Nobody sees a guessed
- * type, so it must be the expected one. The reader warns if a Date drops digits.
+ * type, so it must be the expected one.
  */
 export function withDates({ type, parts, ...field }: FieldGuess): FieldGuess {
   return {
