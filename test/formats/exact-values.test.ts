@@ -82,7 +82,10 @@ def answer(request):
       });
       expect(await rowsIn(reader, path)).toEqual(rows);
       const { fields: found } = await surveyInput([path]);
-      const types = Object.values(fields).slice(0, extension === "csv" || extension === "jsonl" ? 2 : 4);
+      const types =
+        extension === "csv" || extension === "jsonl"
+          ? ["timestamp?", "timestamp?"]
+          : Object.values(fields).slice(0, 4);
       expect(found.slice(0, types.length).map(({ type }) => type.replace(/\??$/, "?"))).toEqual(types);
     });
 

@@ -9,39 +9,16 @@ import { Draws } from "../../scripts/sweep/draws.js";
 import { Project } from "../loading/project.js";
 import { seeds } from "../sweeps.js";
 import { expectReadableAppend } from "./checked-append.js";
-import {
-  type Canonical,
-  type CanonicalRow,
-  canonical,
-  canonicalRows,
-  canTestPyiceberg,
-  canTestSpark,
-} from "./oracles.js";
+import { type CanonicalRow, canonicalRows, canTestPyiceberg, canTestSpark } from "./oracles.js";
 import { filterOf, randomFilter } from "./random-filters.js";
 import { RandomTable } from "./random-table.js";
 import type { Row } from "./random-values.js";
-import { columnsOf, declarationOf, type Field, partsOf, type Type } from "./table-types.js";
+import { columnsOf, declarationOf, type Field } from "./table-types.js";
 import { type TestCatalog, testCatalog } from "./test-catalog.js";
 
 const canTest = canTestSpark() && canTestPyiceberg();
-/** Times in milliseconds, and decimals and large integers without `fields`, cause warnings. */
+/** Decimals and large integers without `fields`, cause warnings. */
 const quietly = { onWarning: (): void => undefined };
-
-/** Cuts the times in a value to milliseconds, as a `Date` does. */
-function inMilliseconds(value: Canonical, type: Type): Canonical {
-  if (value === null) return null;
-  if (typeof type === "string") {
-    if (!type.startsWith("timestamp")) return value;
-    const micros = BigInt(value as string);
-    return canonical(micros - (((micros % 1000n) + 1000n) % 1000n));
-  }
-  const parts = partsOf(type);
-  if (Array.isArray(value)) return value.map((each) => inMilliseconds(each, parts[0]!.type));
-  const typeOf = (key: string): Type => parts.find(({ name }) => type.type === "map" || name === key)!.type;
-  return Object.fromEntries(
-    Object.entries(value).map(([key, each]) => [key, inMilliseconds(each, typeOf(key))]),
-  );
-}
 
 const idsOf = (rows: readonly Row[]): number[] =>
   rows.map(({ id }) => Number(id)).sort((one, other) => one - other);
@@ -55,18 +32,12 @@ async function expectSameRows(
 ): Promise<void> {
   const { draws } = table;
   const some = draws.shuffled(all.filter(({ name }) => name === "id" || draws.chance(0.7)));
-  const cut = (fields: readonly Field[]): Canonical[] =>
-    rows.map((row) =>
-      inMilliseconds(Object.fromEntries(fields.map(({ name }) => [name, row[name]!])), {
-        type: "struct",
-        fields,
-      }),
-    );
+  const fewer = rows.map((row) => Object.fromEntries(some.map(({ name }) => [name, row[name]!])));
   const place = { table: table.name, snapshot: snapshot && BigInt(snapshot) };
   const ways = [
     ["with fields", iceberg({ ...place, fields: declarationOf(all) }), all, rows],
-    ["with some fields", iceberg({ ...place, fields: declarationOf(some, "timestamp") }), some, cut(some)],
-    ["without fields", iceberg(place), all, cut(all)],
+    ["with some fields", iceberg({ ...place, fields: declarationOf(some, "timestamp") }), some, fewer],
+    ["without fields", iceberg(place), all, rows],
   ] as const;
   for (const [how, reader, columns, expected] of ways) {
     const way = `${how}, at the snapshot ${snapshot ?? "now"}`;

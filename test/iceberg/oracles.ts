@@ -30,7 +30,7 @@ export function canonical(value: unknown): Canonical {
   if (typeof value === "number")
     return Object.is(value, -0) ? "-0" : Number.isFinite(value) ? value : String(value);
   if (typeof value !== "object") return value as string | boolean;
-  if (value instanceof Date) return canonical(BigInt(value.getTime()) * 1000n);
+  if (value instanceof Date) return canonical(value.toTemporalInstant().epochNanoseconds / 1000n);
   if (value instanceof Decimal) return value.toString();
   if (value instanceof Uint8Array) return `0x${Buffer.from(value).toString("hex")}`;
   if (Array.isArray(value) || value instanceof Float32Array) return Array.from(value, canonical);

@@ -1,8 +1,10 @@
 /** Tables as sources and sinks, on a real server. Whole jobs that are killed on their way are in `jobs.test.ts`. */
+
 import type { Source } from "fanfold";
 import { postgres, postgresSink } from "fanfold/postgres";
 import { sinkContract, sourceContract } from "fanfold/testing";
 import { afterAll, beforeAll, describe, expect, expectTypeOf, it } from "vitest";
+import { fineTimeAt } from "../../packages/job/dist/index.js";
 import { hasPostgres, PostgresServer } from "./postgres-server.js";
 import { partsOf, rowsOf } from "./steps.js";
 
@@ -70,7 +72,7 @@ describe.skipIf(!hasPostgres)("a table as a source", () => {
         price: "0.10",
         nan: Number.NaN,
         day: new Date("2026-12-24"),
-        at: new Date("2026-12-24T08:00:00.123Z"),
+        at: fineTimeAt(Date.parse("2026-12-24T08:00:00.123Z"), 456_000),
         ides: new Date("-000043-03-15T12:00:00Z"),
         never: Number.POSITIVE_INFINITY,
         matrix: [
@@ -131,7 +133,7 @@ describe.skipIf(!hasPostgres)("a table as a source", () => {
     expect(await rowsOf(source)).toStrictEqual([
       {
         day: new Date("2026-12-24"),
-        at: new Date("2026-12-24T08:00:00.123Z"),
+        at: fineTimeAt(Date.parse("2026-12-24T08:00:00.123Z"), 456_000),
         bytes: new Uint8Array([0, 255]),
         ids: [1n, 9007199254740993n],
         tags: ['a "b"', "NULL", undefined],
@@ -185,6 +187,17 @@ describe.skipIf(!hasPostgres)("a table as a source", () => {
     const source = postgres({ query: "SELECT current_setting('fanfold.day') AS day" });
     const day = `'; DROP TABLE pairs; --\\`;
     expect(await rowsOf(source, { day })).toEqual([{ day }]);
+  });
+
+  it("takes Temporal values as parameters", async () => {
+    const zoned = Temporal.ZonedDateTime.from("2026-10-25T02:10:00.000001+01:00[Europe/Berlin]");
+    const params = { zoned, instant: zoned.toInstant(), day: zoned.toPlainDate() };
+    const query = `SELECT current_setting('fanfold.zoned')::timestamptz::text AS zoned,
+      current_setting('fanfold.instant')::timestamptz::text AS instant, current_setting('fanfold.day')::date::text AS day`;
+    const at = "2026-10-25 01:10:00.000001+00";
+    expect(await rowsOf(postgres({ query }), params)).toEqual([
+      { zoned: at, instant: at, day: "2026-10-25" },
+    ]);
   });
 });
 

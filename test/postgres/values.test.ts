@@ -74,7 +74,7 @@ const samples: readonly (readonly [type: string, text: string, isExactAsAny?: fa
   ["date", "infinity"],
   ["timestamp", "0099-12-31 23:59:59.999"],
   ["timestamptz", "1883-11-18 12:00+05:45"],
-  ["timestamptz", "2026-01-01 00:00:00.000001+00", false],
+  ["timestamptz", "2026-01-01 00:00:00.000001+00"],
   ["time", "24:00"],
   ["timetz", "01:02:03.456789-03:30"],
   ["interval", "-1 mon +2 days -00:00:00.000001"],

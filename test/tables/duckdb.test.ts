@@ -65,6 +65,13 @@ describe("a query", () => {
     expect(await rowsOf({ query, fields }, params)).toEqual([{ ...params, unused: undefined, plain: "$n" }]);
   });
 
+  it("gives Temporal values for their types", async () => {
+    const query = "SELECT DATE '2026-03-02' AS day, TIMESTAMP_NS '2026-03-02 10:00:00.000000001' AS at";
+    const [row] = await rowsOf({ query, fields: { day: "plain_date", at: "instant" } });
+    const { day, at } = row as { day: Temporal.PlainDate; at: Temporal.Instant };
+    expect([day.dayOfWeek, at.epochNanoseconds]).toEqual([1, 1772445600000000001n]);
+  });
+
   it("gets every element of an array, whatever the first one is", async () => {
     const cases: [unknown, string][] = [
       [[null, "de"], "[NULL, 'de']"],
@@ -75,6 +82,12 @@ describe("a query", () => {
       [[[], null, [null, true]], "[[], NULL, [NULL, true]]"],
       [[null, new Date(1000)], "[NULL, to_timestamp(1)]"],
       [[null, Uint8Array.of(65)], "[NULL, 'A'::BLOB]"],
+      [Temporal.PlainDate.from("2026-03-02"), "DATE '2026-03-02'"],
+      [
+        Temporal.ZonedDateTime.from("2026-03-02T01:00:00.000001[Europe/Berlin]"),
+        "TIMESTAMPTZ '2026-03-02 00:00:00.000001Z'",
+      ],
+      [new Temporal.Instant(1n), "TIMESTAMP_NS '1970-01-01 00:00:00.000000001'"],
       [1e30, "1e30"],
     ];
     const params = Object.fromEntries(cases.map(([value], index) => [`p${index}`, value]));

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { arrow, csv, parquet, type ReaderSpec, type WriterSpec } from "@fanfold/job";
+import { arrow, csv, fineTimeAt, parquet, type ReaderSpec, type WriterSpec } from "@fanfold/job";
 import { describe, expect, it } from "vitest";
 import { createRecordSource, planSplits } from "../../tables/src/index.js";
 import { compressLz4, decompressLz4, nativeDecoder } from "../src/arrow/lz4-frame.js";
@@ -131,7 +131,7 @@ table = pa.table({name: pa.array([value, None], kind) for name, (kind, value) in
       raw: Uint8Array.of(0, 255),
       price: "-1234567890123456789012.05",
       day: new Date("1969-12-31"),
-      at: new Date(-1),
+      at: fineTimeAt(-1, 999_999),
       clock: "01:02:03.000004",
       days: [new Date("2024-03-05"), null],
       pair: [1, 2],

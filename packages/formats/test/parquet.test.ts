@@ -2,7 +2,15 @@
 import { randomBytes } from "node:crypto";
 import { mkdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { inFolders, type ParquetSpec, parquet, type Reader, textLines, type Writer } from "@fanfold/job";
+import {
+  fineTimeAt,
+  inFolders,
+  type ParquetSpec,
+  parquet,
+  type Reader,
+  textLines,
+  type Writer,
+} from "@fanfold/job";
 import type { InputStore } from "@fanfold/stores";
 import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
@@ -382,8 +390,9 @@ describe.skipIf(!isJudged)("other programs", () => {
       { "00000000-0000-0000-0000-0000000000ff": null },
     ],
     ["[MAP {'__proto__': 1}, NULL, MAP {}]", [Object.fromEntries([["__proto__", 1]]), null, {}]],
-    ["timestamp '9999-12-31 23:59:59.999999'", new Date("9999-12-31T23:59:59.999Z")],
-    ["timestamp '0001-01-01 00:00:00.000999'", new Date("0001-01-01T00:00:00Z")],
+    ["timestamp '9999-12-31 23:59:59.999999'", fineTimeAt(Date.parse("9999-12-31T23:59:59.999Z"), 999_000)],
+    ["timestamp '0001-01-01 00:00:00.000999'", fineTimeAt(Date.parse("0001-01-01T00:00:00Z"), 999_000)],
+    ["timestamp '1970-01-01 00:00:00.001002'::variant", fineTimeAt(1, 2000)],
     ["12.5::decimal(9, 2)::variant", 12.5],
     [
       "{day: date '2027-02-03', seen: timestamp_ns '2027-02-03 08:15'}::variant",
