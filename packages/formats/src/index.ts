@@ -2,7 +2,13 @@ export { archiveCuts } from "./archives/archive-files.js";
 export { type MemberRange, memberRanges } from "./archives/member-ranges.js";
 export { readRecords } from "./binary/record-file.js";
 export { ColumnNames } from "./columns/column-names.js";
-export { type ColumnType, declaredValues, lacksType, namingFormat } from "./columns/column-types.js";
+export {
+  type ColumnType,
+  declaredType,
+  declaredValues,
+  lacksType,
+  namingFormat,
+} from "./columns/column-types.js";
 export {
   checkStoredRange,
   type FormType,
@@ -16,6 +22,7 @@ export type { StoredType } from "./columns/table-rows.js";
 export {
   declaringOption,
   differingHeaders,
+  hasOpenUnit,
   infersHeader,
   infersTypes,
   type SchemaNote,
@@ -23,6 +30,7 @@ export {
   schemaNoteIn,
   schemaNotePath,
 } from "./columns/table-schema.js";
+export { isTimeType } from "./columns/time-types.js";
 export { declaredBounds, type FieldBounds, mayMatch, type StoredBounds } from "./columns/value-bounds.js";
 export { findSeparator, separatorBesides, tryStyle } from "./csv/csv-separator.js";
 export { atLine, withRowNumber } from "./error-line.js";

@@ -1,6 +1,6 @@
 /**
- * Writes a Parquet or Arrow file whose types are inferred. A file's schema is fixed by its first row group. If a
- * later row has a new column or nested field, or outgrows a guessed type, another file begins, whose schema includes
+ * Writes a Parquet or Arrow file whose types depend on its rows. A file's schema is fixed by its first row group. If a
+ * later row has a new column or nested field, or outgrows a guessed type or a unit of time, another file begins, whose schema includes
  * the earlier one. At the end, these parts are rewritten as one file with the last schema.
  */
 import { renameSync, rmSync, statSync } from "node:fs";
@@ -21,7 +21,6 @@ export class WideningSink implements RecordSink {
   readonly #open: Open;
   /** The paths of the closed parts. */
   readonly #parts: string[] = [];
-  readonly #widened = new Map<string, ColumnType>();
   #sink: TableSink;
 
   constructor(spec: TableSpec, fileStem: string, open: Open) {
@@ -98,11 +97,12 @@ export class WideningSink implements RecordSink {
     if (!this.#sink.isOutgrown) throw error;
     if (this.#sink.hasNothing) this.#sink.abort();
     else this.#closePart();
-    const spec = { ...this.#spec, earlier: this.#sink.columns, widened: this.#widened };
+    const widened = new Map<string, ColumnType>();
+    const spec = { ...this.#spec, earlier: this.#sink.columns, widened };
     // One row may outgrow several columns.
     for (;;) {
       const { needed } = this.#sink;
-      if (needed !== undefined) this.#widened.set(needed.name, needed.type);
+      if (needed !== undefined) widened.set(needed.name, needed.type);
       this.#sink = this.#open(spec, this.#stem);
       try {
         write();

@@ -1,8 +1,10 @@
 /** Reads a Parquet or Arrow output back without loss, so that it can be written with another schema. */
+
 import { statSync } from "node:fs";
 import { type ColumnSpec, type InputRange, isExactType, type ReaderSpec } from "@fanfold/job";
 import type { ColumnType } from "./columns/column-types.js";
 import type { TypedColumn } from "./columns/table-schema.js";
+import { hasLeaf } from "./columns/time-types.js";
 import { fileRecords, lookIntoFile } from "./record-source.js";
 
 /** Yields the rows of a local file in batches. `columns` are the types that they will be written with. */
@@ -18,15 +20,17 @@ export async function* writtenRows(
 }
 
 /**
- * Returns a reader that declares the file's exact column types, because by default times would be truncated
- * to milliseconds.
+ * Returns a reader that declares the exact column types, because a Date cannot hold every stored time, and a decimal
+ * would become text.
  */
 async function exactReader(
   kind: string,
   columns: readonly TypedColumn[],
   file: InputRange,
 ): Promise<ReaderSpec> {
-  const exact = columns.filter(({ type }) => hasExactPart(type)).map(({ name, type }) => specOf(name, type));
+  const exact = columns
+    .filter(({ type }) => hasLeaf(type, ({ kind }) => isExactType(kind)))
+    .map(({ name, type }) => specOf(name, type));
   const plain = { kind } as ReaderSpec;
   if (exact.length === 0) return plain;
   const { names } = (await lookIntoFile(plain, file)).columns!;
@@ -37,11 +41,6 @@ async function exactReader(
     ...exact.find((each) => each.name === name),
   }));
   return { kind, fields } as ReaderSpec;
-}
-
-function hasExactPart(type: ColumnType): boolean {
-  if (type.kind === "list") return hasExactPart(type.item);
-  return type.kind === "object" ? [...type.fields.values()].some(hasExactPart) : isExactType(type.kind);
 }
 
 function specOf(name: string, type: ColumnType): ColumnSpec {

@@ -165,6 +165,7 @@ export {
   isDecimalType,
   isExactTime,
   isExactType,
+  roundingAdvice,
   unitsPerMs,
 } from "./formats/exact-types.js";
 export { files, type ListedFile } from "./formats/files.js";
@@ -227,6 +228,7 @@ export {
   type PartRules,
   partAt,
   setField,
+  withLeaves,
   withNumbersAsText,
 } from "./formats/nested-values.js";
 export { type NewFilesOptions, newFiles } from "./formats/new-files.js";

@@ -26,8 +26,17 @@ export interface UnitChange {
   readonly isKnown: boolean;
 }
 
+/** The bigints of a column of microseconds whose unit nothing proves. */
+export interface YearCheck {
+  readonly kind: "micros";
+  readonly name: string;
+  /** Whether some input declares microseconds. */
+  readonly mayBeCopied: boolean;
+}
+
 export type TimeChange =
   | UnitChange
+  | YearCheck
   | { readonly kind: "list" | "map"; readonly item: TimeChange }
   | { readonly kind: "struct"; readonly fields: readonly (readonly [key: string, change: TimeChange])[] };
 
@@ -40,7 +49,10 @@ export function timeChangeOf(
   writer: WriterSpec,
 ): TimeChange | undefined {
   const units = unitsRead(pipeline);
-  if (units.length === 0) return undefined;
+  const takesMicros = declaredBy(writer)
+    .flatMap(leavesOf)
+    .some(({ type }) => type === "timestamp_us");
+  if (units.length === 0 && !takesMicros) return undefined;
   const types = typesOfStep(pipeline, of);
   return structOf(
     declaredBy(writer).map((column) => [column.name, changeOf(types.get(column.name), column, units)]),
@@ -101,8 +113,10 @@ function unitChangeOf(
   given: FieldType | undefined,
   { name, type: to }: ColumnSpec,
   units: readonly ExactTimeType[],
-): UnitChange | undefined {
+): TimeChange | undefined {
   if (!isExactTime(to) && !isDateType(to)) return undefined;
+  if (to === "timestamp_us" && (given === undefined || given.type === "bigint"))
+    return { kind: "micros", name, mayBeCopied: units.includes(to) };
   const from = given?.type ?? units.find((unit) => unit !== to);
   return from === undefined || from === to || !isExactTime(from)
     ? undefined

@@ -4,16 +4,24 @@ import {
   hasFields,
   ownField,
   setField,
+  timeOfNanos,
   unitsPerMs,
   type WriterSpec,
   warnJob,
 } from "@fanfold/job";
-import { type PipelineSteps, type TimeChange, timeChangeOf, type UnitChange } from "@fanfold/planner";
+import {
+  type PipelineSteps,
+  type TimeChange,
+  timeChangeOf,
+  type UnitChange,
+  type YearCheck,
+} from "@fanfold/planner";
 
 type Convert = (value: unknown) => unknown;
 
 /** The function never modifies its argument, and returns it if nothing changes. It leaves other kinds of values to the writer. */
 export function timeConverter(change: TimeChange): Convert {
+  if (change.kind === "micros") return yearChecker(change);
   if (change.kind === "time") return change.isKnown ? unitConverter(change) : unitWatcher(change);
   if (change.kind === "struct") {
     const parts = change.fields.map(([key, part]) => [key, timeConverter(part)] as const);
@@ -54,7 +62,7 @@ function withParts(value: object, parts: readonly (readonly [key: string, conver
 
 function unitConverter({ name, from, to }: UnitChange): Convert {
   const isDate = to === "timestamp" || to === "date";
-  const [given, wanted] = [unitsPerMs(from), isDate ? 1n : unitsPerMs(to)];
+  const [given, wanted] = [unitsPerMs(from), unitsPerMs(isDate ? "timestamp_ns" : to)];
   const outOfRange = (time: bigint): Error =>
     new FanfoldError(
       "VALUE_UNSUPPORTED",
@@ -76,28 +84,37 @@ function unitConverter({ name, from, to }: UnitChange): Convert {
   };
   return (value) => {
     if (typeof value !== "bigint") return value;
-    const time = wanted > given ? value * (wanted / given) : cut(value);
-    const date = isDate ? new Date(Number(time)) : undefined;
+    const time = wanted >= given ? value * (wanted / given) : cut(value);
+    const date = isDate ? timeOfNanos(time) : undefined;
     if (date === undefined ? BigInt.asIntN(64, time) !== time : Number.isNaN(date.getTime()))
       throw outOfRange(value);
     return date ?? time;
   };
 }
 
-/**
- * For each unit, the values that are ordinary times in it but not in the other unit. The nanoseconds from 1978 to 2200
- * lie after the year 9999 as microseconds, which proves the mistake. The microseconds from 1973 to 2200 lie in the
- * first months of 1970 as nanoseconds, which may be right.
- */
+const microsPerDay = 86_400_000_000n;
+const yearTenThousandMicros = 253_402_300_800_000_000n;
+const firstYearMicros = -377_705_116_800_000_000n;
+/** The year 2200 in nanoseconds. */
+const usualNanosMax = 7_258_118_400_000_000_000n;
+
+/** Refuses microseconds outside the years -9999 to 9999, as all nanoseconds since 1978 are. */
+function yearChecker({ name, mayBeCopied }: YearCheck): Convert {
+  // Tables mark open ends with the last day of 9999 in some zone, or with the largest number.
+  const end = yearTenThousandMicros + (mayBeCopied ? microsPerDay : 0n);
+  return (value) => {
+    if (typeof value !== "bigint" || (value >= firstYearMicros && value < end)) return value;
+    if (mayBeCopied && (value > usualNanosMax || value < -usualNanosMax)) return value;
+    throw new FanfoldError(
+      "VALUE_UNSUPPORTED",
+      `the column "${name}" takes a bigint as microseconds, and ${value} would be in the year ${1970n + value / 31_556_952_000_000n}; if it is in nanoseconds, divide it by 1000n, or write a Date or a Temporal.Instant`,
+    );
+  };
+}
+
+/** The bigints that a column may take by mistake. The microseconds from 1973 to 2200 lie in early 1970 as nanoseconds, which may be right. */
 const telltales = {
-  timestamp_ns: {
-    least: 253_402_300_800_000_000n,
-    most: 7_258_118_400_000_000_000n,
-    code: "TYPE_LOST",
-    reading: "after the year 9999",
-    remedy: "/ 1000n",
-  },
-  timestamp_us: {
+  nanos: {
     least: 100_000_000_000_000n,
     most: 7_258_118_400_000_000n,
     code: "OUTPUT_FORM",
@@ -107,7 +124,7 @@ const telltales = {
   // Either unit, where a Date is declared.
   date: {
     least: 253_402_300_800_000n,
-    most: 7_258_118_400_000_000_000n,
+    most: usualNanosMax,
     code: "TYPE_LOST",
     reading: "as large whole numbers",
     remedy: "new Date(), from milliseconds",
@@ -115,8 +132,7 @@ const telltales = {
 } as const;
 
 function unitWatcher({ name, from, to }: UnitChange): Convert {
-  const { least, most, code, reading, remedy } =
-    telltales[to === "timestamp" || to === "date" ? "date" : from];
+  const { least, most, code, reading, remedy } = telltales[to === "timestamp_ns" ? "nanos" : "date"];
   let hasWarned = false;
   return (value) => {
     if (hasWarned || typeof value !== "bigint" || value < least || value > most) return value;

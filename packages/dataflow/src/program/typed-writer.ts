@@ -2,7 +2,7 @@
  * Adds the column types that the plan knows to the writer of a pipeline's output. The writer's own
  * declarations take precedence.
  */
-import { type ColumnSpec, type DateColumn, isExactType, type WriterSpec } from "@fanfold/job";
+import { type ColumnSpec, type DateColumn, isExactType, leavesOf, type WriterSpec } from "@fanfold/job";
 import type { Step } from "@fanfold/planner";
 
 /** Tells a CSV writer all fields of rows that differ in them, because it takes its header from the first row. */
@@ -16,7 +16,11 @@ export function withAllFields(writer: WriterSpec, { listed, schema }: Step): Wri
 export function typedWriter(writer: WriterSpec, planned: readonly ColumnSpec[]): WriterSpec {
   if (writer.kind === "parquet" || writer.kind === "arrow") {
     const { fields, planned: own = [] } = writer;
-    const others = planned.filter(({ name }) => !own.some((column) => column.name === name));
+    const others = planned
+      .filter(({ name }) => !own.some((column) => column.name === name))
+      .map((column) =>
+        leavesOf(column).some(({ type }) => type === "date") ? { ...column, isPlanned: true } : column,
+      );
     return fields === undefined && others.length > 0 ? { ...writer, planned: [...others, ...own] } : writer;
   }
   if (writer.kind !== "csv" && writer.kind !== "jsonLines" && writer.kind !== "xlsx") return writer;
@@ -33,7 +37,10 @@ export function typedWriter(writer: WriterSpec, planned: readonly ColumnSpec[]):
       return [
         { ...(dates?.dateFormat && { dateFormat: dates.dateFormat }), ...own, name, type, isPlanned: true },
       ];
-    return type === "date" && shortensDays && own === undefined ? [{ name, type, ...marks }] : [];
+    // A function may have given a day a time.
+    return type === "date" && shortensDays && own === undefined
+      ? [{ name, type, ...marks, isMinimum: true }]
+      : [];
   });
   if (spelled.length === 0) return writer;
   const others = dates?.columns.filter(({ name }) => !spelled.some((column) => column.name === name)) ?? [];

@@ -1,6 +1,7 @@
 /** Applies `toJSON()` to the rows of an output, before any format or sink sees them. */
 
 import {
+  asDate,
   type ColumnSpec,
   Decimal,
   extensionOf,
@@ -167,7 +168,7 @@ function fits(value: unknown, column: ColumnSpec): boolean {
   if (type === "any") return true;
   if (type === "string" || type === "boolean") return typeof value === type;
   if (type === "bytes") return isByteArray(value);
-  if (isDateType(type) || isExactTime(type)) return isDateObject(value) || typeof value === "bigint";
+  if (isDateType(type) || isExactTime(type)) return asDate(value) !== undefined || typeof value === "bigint";
   if (isDecimalType(type) && typeof value === "string") return Number.isFinite(Number(value));
   if (typeof value === "number") return Number.isInteger(value) || (type !== "int32" && type !== "bigint");
   return typeof value === "bigint" || value instanceof Decimal;

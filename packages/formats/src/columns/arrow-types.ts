@@ -46,7 +46,7 @@ export function arrowType(type: ColumnType, library: ArrowLibrary, isStandIn: bo
     case "timestamp":
     case "timestamp_us":
     case "timestamp_ns":
-      return library.timestamp(timeUnits[type.kind], "UTC");
+      return library.timestamp(timeUnits[type.kind], type.isLocal ? null : "UTC");
     case "bytes":
       return library.binary();
     case "nothing":

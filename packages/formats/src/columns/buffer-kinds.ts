@@ -1,28 +1,42 @@
 /** Which buffer holds each type of column, which values it takes as they are, and how large they count. */
 import {
   type ColumnValueType,
+  columnTimeOf,
   digitsOf,
+  type ExactTimeType,
+  finerNanosOf,
   isByteArray,
   isDateObject,
   isDecimalType,
   isExactTime,
 } from "@fanfold/job";
-import { isWholeDay } from "../values/whole-days.js";
+import { isDay, isWholeDay } from "../values/whole-days.js";
 import { BinaryBuffer } from "./binary-buffer.js";
-import { type ColumnBuffer, Int64Buffer, NumberBuffer, ValueBuffer } from "./column-buffers.js";
+import { type ColumnBuffer, Int64Buffer, NumberBuffer, TimeBuffer, ValueBuffer } from "./column-buffers.js";
 import type { ColumnType } from "./column-types.js";
 
 export type Test = (value: unknown) => boolean;
 
-/** The name of a value test. `integer` means a bigint or a safe integer. */
-export type TestName = Exclude<ColumnValueType, "any" | "float32"> | "integer" | "none";
+/**
+ * The name of a value test. `integer` means a bigint or a safe integer. `day` and `micros` are for inferred columns: a value that
+ * is a day without a declaration, and a Date whose microseconds a `NumberBuffer` holds.
+ */
+export type TestName =
+  Exclude<ColumnValueType, "any" | "float32"> | ExactTimeType | "integer" | "day" | "micros" | "none";
+
+/** Within this many milliseconds of 1970, nanoseconds fit into 64 bits, and microseconds into a double. */
+export const exactMsMax = 9e12;
 
 /** Tests for the values that a buffer accepts without conversion. All others go through `storedValue`. */
 export const tests: Readonly<Record<TestName, Test>> = {
   string: (value) => typeof value === "string" && value.isWellFormed(),
   number: (value) => typeof value === "number",
   boolean: (value) => typeof value === "boolean",
-  timestamp: (value) => isDateObject(value) && !Number.isNaN(value.getTime()),
+  timestamp: (value) => isDateObject(value) && !Number.isNaN(value.getTime()) && finerNanosOf(value) === 0,
+  timestamp_us: (value) => (isNearDate(value) ? finerNanosOf(value) % 1000 === 0 : tests.bigint(value)),
+  timestamp_ns: (value) => isNearDate(value) || tests.bigint(value),
+  day: isDay,
+  micros: (value) => isDateObject(value) && !Number.isNaN(columnTimeOf(value)),
   bytes: (value) => isByteArray(value),
   bigint: (value) => typeof value === "bigint" && BigInt.asIntN(64, value) === value,
   int32: (value) => typeof value === "number" && value === (value | 0),
@@ -30,6 +44,10 @@ export const tests: Readonly<Record<TestName, Test>> = {
   integer: (value) => Number.isSafeInteger(value) || tests.bigint(value),
   none: () => false,
 };
+
+function isNearDate(value: unknown): value is Date {
+  return isDateObject(value) && Math.abs(value.getTime()) < exactMsMax;
+}
 
 /** The assumed size of a value in a row group, except for text, bytes and objects. */
 export const scalarBytes = 8;
@@ -45,13 +63,14 @@ export function flatBufferFor({ kind }: ColumnType): ColumnBuffer {
   if (kind === "list" || kind === "object" || kind === "nothing") return new ValueBuffer();
   if (isDecimalType(kind))
     return digitsOf(kind).precision > int64DigitsMax ? new ValueBuffer() : new Int64Buffer();
-  return kind === "bigint" || isExactTime(kind) ? new Int64Buffer() : new NumberBuffer(kind);
+  if (isExactTime(kind)) return new TimeBuffer(kind);
+  return kind === "bigint" ? new Int64Buffer() : new NumberBuffer(kind);
 }
 
-export function testNameOf({ kind }: ColumnType): TestName {
+export function testNameOf({ kind, isLocal }: ColumnType): TestName {
+  if (isLocal) return "none";
   if (kind === "list" || kind === "object" || kind === "json" || kind === "nothing" || isDecimalType(kind))
     return "none";
-  if (isExactTime(kind)) return "bigint";
   return kind === "bigint" ? "integer" : kind === "float32" ? "number" : kind;
 }
 

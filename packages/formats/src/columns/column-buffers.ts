@@ -1,5 +1,17 @@
 /** Collects the values of one column of a row group in typed arrays, from which Parquet and Arrow are encoded. */
-import { hasDecimal, isByteArray, isDateObject } from "@fanfold/job";
+import {
+  columnTimeOf,
+  Decimal,
+  dayAt,
+  type ExactTimeType,
+  epochNanosOf,
+  finerNanosOf,
+  isByteArray,
+  isDateObject,
+  isDayObject,
+  isTemporal,
+  timeAt,
+} from "@fanfold/job";
 import { type Column, decodeValue, encodeValue, storedAt } from "@fanfold/records";
 import { msPerDay } from "../values/whole-days.js";
 
@@ -86,7 +98,7 @@ export class NumberBuffer extends ColumnBuffer {
   }
 
   add(value: unknown): void {
-    this.addNumber(isDateObject(value) ? value.getTime() : Number(value));
+    this.addNumber(isDateObject(value) ? columnTimeOf(value) : Number(value));
   }
 
   addNumber(value: number): void {
@@ -112,7 +124,8 @@ export class NumberBuffer extends ColumnBuffer {
 
   valueAt(index: number): unknown {
     const value = this.#values[index]!;
-    if (this.kind === "date" || this.kind === "timestamp") return new Date(value);
+    if (this.kind === "date") return dayAt(value);
+    if (this.kind === "timestamp") return timeAt(value);
     return this.kind === "boolean" ? value === 1 : value;
   }
 
@@ -244,6 +257,34 @@ export class Int64Buffer extends ColumnBuffer {
   }
 }
 
+/** Holds microseconds or nanoseconds, given as bigints, as Dates or as the numbers of a column of times. */
+export class TimeBuffer extends Int64Buffer {
+  readonly #isNanos: boolean;
+
+  constructor(kind: ExactTimeType) {
+    super();
+    this.#isNanos = kind === "timestamp_ns";
+  }
+
+  override add(value: unknown): void {
+    if (typeof value === "bigint") super.add(value);
+    else if (this.#isNanos)
+      super.add(epochNanosOf(typeof value === "number" ? timeAt(value) : (value as Date)));
+    else if (isDateObject(value)) super.add(1000 * value.getTime() + finerNanosOf(value) / 1000);
+    else {
+      const ms = Math.floor(value as number);
+      super.add(1000 * ms + Math.round(1000 * ((value as number) - ms)));
+    }
+  }
+}
+
+/** Whether `structuredClone` and `v8.serialize` keep all of a value. They lose decimals, days, finer digits and Temporal. */
+export function isClonable(value: unknown): boolean {
+  if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return true;
+  if (isDateObject(value)) return !isDayObject(value) && finerNanosOf(value) === 0;
+  return !(value instanceof Decimal || isTemporal(value)) && Object.values(value).every(isClonable);
+}
+
 /** Holds lists, objects, and the values of a column whose type is not known yet. */
 export class ValueBuffer extends ColumnBuffer {
   #values: unknown[] = [];
@@ -257,10 +298,9 @@ export class ValueBuffer extends ColumnBuffer {
   }
 
   content(): BufferContent {
-    // `v8.serialize` would turn a Decimal into a plain object.
     return {
       bytes: new Uint8Array(),
-      rest: hasDecimal(this.#values) ? encodeValue(this.#values) : this.#values,
+      rest: isClonable(this.#values) ? this.#values : encodeValue(this.#values),
     };
   }
 

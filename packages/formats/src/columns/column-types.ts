@@ -3,7 +3,9 @@
  * else from the first rows. Undeclared whole numbers are written as doubles, because another task's file may
  * have fractions in the same column, and programs that read both files use the type of the first.
  */
+
 import {
+  asDate,
   type ColumnSpec,
   type ColumnValueType,
   Decimal,
@@ -11,6 +13,7 @@ import {
   digitsOf,
   type ExactType,
   FanfoldError,
+  finerNanosOf,
   isByteArray,
   isDateObject,
   isDecimalType,
@@ -19,16 +22,22 @@ import {
   nestingOf,
   ownField,
   type PartRules,
+  roundingAdvice,
+  timeKindOf,
+  timeOfNanos,
 } from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";
 import { decimalValue, writtenTime } from "../values/exact-values.js";
 import { isFields, jsonColumnText } from "../values/json-text.js";
 import { isWholeDay } from "../values/whole-days.js";
 import { isExactInteger } from "../values/whole-numbers.js";
+import { commonTime, isTimeType, timeTypeOf } from "./time-types.js";
 
 /** The type of a column or of a nested part of it. `nothing` means that all values so far were missing. */
-export type ColumnType = Pick<ColumnSpec, "minimum"> &
-  (
+export type ColumnType = Pick<ColumnSpec, "minimum"> & {
+  /** Set for timestamps without a time zone. */
+  readonly isLocal?: true;
+} & (
     | { readonly kind: Exclude<ColumnValueType, "any"> | ExactType | "json" | "nothing" }
     /** The items of a map are objects with a `key` and a `value`. Only a vector has a `length`. */
     | { readonly kind: "list"; readonly item: ColumnType; readonly isMap?: true; readonly length?: number }
@@ -45,7 +54,8 @@ export function isList(value: unknown): value is readonly unknown[] {
 /** The type of a single value. @throws `UnfitValue` */
 function typeOf(value: unknown, name: string): ColumnType {
   if (value === null || value === undefined) return { kind: "nothing" };
-  if (isDateObject(value)) return { kind: "timestamp" };
+  const time = timeTypeOf(value);
+  if (time !== undefined) return time;
   if (value instanceof Decimal)
     return { kind: `decimal(${decimalDigitsMax},${Math.min(value.scale, decimalDigitsMax)})` };
   if (isByteArray(value)) return { kind: "bytes" };
@@ -84,15 +94,13 @@ export function commonType(a: ColumnType, b: ColumnType, name: string): ColumnTy
     }
     return { kind: "object", fields };
   }
+  if (isTimeType(a) && isTimeType(b)) return commonTime(a, b);
   if (a.kind === b.kind) return a;
   if (isDecimalType(a.kind) && isDecimalType(b.kind))
     return {
       kind: `decimal(${decimalDigitsMax},${Math.max(digitsOf(a.kind).scale, digitsOf(b.kind).scale)})`,
     };
   if ([a, b].every(({ kind }) => ["number", "float32", "int32"].includes(kind))) return { kind: "number" };
-  // Dates and timestamps can mix: a job that ran across an upgrade has some files with the types from its
-  // plan, and some with inferred types.
-  if ([a, b].every(({ kind }) => kind === "date" || kind === "timestamp")) return { kind: "timestamp" };
   // A column of 64-bit integers is read as a mix of numbers and bigints. A fraction among them is rejected
   // when it is stored.
   if ([a, b].every(({ kind }) => kind === "number" || kind === "bigint")) return { kind: "bigint" };
@@ -162,6 +170,8 @@ export function namingFormat(error: unknown, format: string, option: "fields" | 
  */
 export function declaredType(column: ColumnSpec): ColumnType | undefined {
   const nested = nestingOf(column);
+  if (nested === undefined && column.type === "timestamp" && column.isTemporal)
+    return { kind: "timestamp_ns" };
   if (nested === undefined) return column.type === "any" ? undefined : { kind: column.type };
   if (nested.kind === "json") return { kind: "json" };
   if (nested.kind === "struct")
@@ -186,14 +196,36 @@ const storedParts: PartRules = {
   error: ({ name }, problem) => new UnfitValue(name, problem, true),
 };
 
-/** Like `storedValue`, for a column that is declared with a nested type. @throws `UnfitValue` */
-export function storedNested(value: unknown, column: Omit<ColumnSpec, "type">): unknown {
-  return nestedValue(value, { ...column, type: "any" }, storedParts);
+/**
+ * Returns a function like `storedValue`, for a column that is declared with a nested type.
+ * @param type the declared type, whose timestamps may have a finer unit
+ */
+export function nestedStorer(
+  column: Omit<ColumnSpec, "type">,
+  type: ColumnType,
+): (value: unknown) => unknown {
+  const spec: ColumnSpec = { ...column, type: "any" };
+  const rules: PartRules = {
+    ...storedParts,
+    scalar: (value, part, keys) =>
+      storedValue(
+        value,
+        part.type === "timestamp" ? keys.reduce(partOf, type) : declaredType(part)!,
+        part.name,
+      ),
+  };
+  return (value) => nestedValue(value, spec, rules);
 }
 
-/** @throws `VALUE_UNSUPPORTED` for a value that the column could not hold */
+function partOf(type: ColumnType, key: string): ColumnType {
+  if (type.kind === "list") return type.isMap ? partOf(type.item, "value") : type.item;
+  return type.kind === "object" ? type.fields.get(key)! : type;
+}
+
+/** Checks the value of a partition column. @throws `VALUE_UNSUPPORTED` if the column could not hold it */
 export function checkDeclared(value: unknown, column: ColumnSpec, format: string): void {
-  declaredValues(column, format)(value);
+  // A folder's name has room for all digits.
+  if (column.type !== "timestamp" || !isDate(asDate(value))) declaredValues(column, format)(value);
 }
 
 /**
@@ -254,11 +286,18 @@ export function storedValue(value: unknown, type: ColumnType, name: string): unk
     const problem = `cannot hold ${described(value)}, which has a lone surrogate: half of a character such as an emoji, as slice() can leave it; repair the text with toWellFormed()`;
     throw new UnfitValue(name, problem, true);
   }
-  if (type.kind === "date" && isDate(value)) {
-    const problem = `is of type date, and ${value.toISOString()} has a time of day; write midnight in UTC, or declare it as "timestamp"`;
-    throw new UnfitValue(name, problem, true);
-  }
+  const date = type.kind === "timestamp_ns" && typeof value === "bigint" ? timeOfNanos(value) : asDate(value);
+  if (isTimeType(type) && isDate(date))
+    throw new UnfitValue(name, timeProblem(type, date.toISOString()), true);
   throw unfit(name, `is of type ${type.kind}, and cannot hold ${described(value)}`);
+}
+
+function timeProblem({ kind }: ColumnType, text: string): string {
+  if (kind === "date")
+    return `is of type date, and ${text} has a time of day; write midnight in UTC, or declare it as "timestamp"`;
+  return kind === "timestamp_ns"
+    ? `has nanoseconds, which reach only from 1677 to 2262, and cannot hold ${text}; declare it as "timestamp_us", and round the times that have finer digits`
+    : `has ${kind === "timestamp" ? "milliseconds" : "microseconds"}, and cannot hold all digits of ${text}; ${roundingAdvice}`;
 }
 
 function storedFields(value: object, fields: ReadonlyMap<string, ColumnType>, name: string): object {
@@ -275,6 +314,7 @@ function storedFields(value: object, fields: ReadonlyMap<string, ColumnType>, na
 
 function described(value: unknown): string {
   if (isDateObject(value)) return isDate(value) ? "a date" : "an invalid date";
+  if (timeKindOf(value)) return `the ${timeKindOf(value)} ${value}`;
   if (value instanceof Decimal) return `the Decimal ${value}`;
   if (Array.isArray(value)) return "an array";
   if (typeof value === "object") return "an object";
@@ -307,8 +347,14 @@ const scalars: Readonly<Record<Scalar, (value: unknown) => unknown>> = {
     return BigInt.asIntN(64, whole) === whole ? whole : undefined;
   },
   boolean: (value) => (typeof value === "boolean" ? value : undefined),
-  date: (value) => (isWholeDay(value) ? value : undefined),
-  timestamp: (value) => (isDate(value) ? value : undefined),
+  date(value) {
+    const date = asDate(value);
+    return isWholeDay(date) ? date : undefined;
+  },
+  timestamp(value) {
+    const date = asDate(value);
+    return isDate(date) && finerNanosOf(date) === 0 ? date : undefined;
+  },
   bytes: (value) => (isByteArray(value) ? value : undefined),
 };
 

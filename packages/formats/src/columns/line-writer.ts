@@ -2,7 +2,7 @@
  * Writes rows as CSV, TSV or JSON lines directly into a byte buffer. Ordinary numbers, dates and strings need no
  * intermediate string, also within nested JSON; the format supplies the text of all other values.
  */
-import { dayAt, isDateObject, isDayObject, timeAt } from "@fanfold/job";
+import { dayAt, isDateObject, isDayObject, timeAt, timeKindOf } from "@fanfold/job";
 import {
   type Column,
   copyWords,
@@ -32,6 +32,8 @@ export interface LineFormat {
   readonly refusesEmpty: boolean;
   /** Whether a list or object is written as `jsonFieldText` writes it, unless its field has the form "own". */
   readonly nestsJson?: boolean;
+  /** Whether a day is written as `2024-01-31` in a field of the form "usual". */
+  readonly shortensDays?: boolean;
   /** The form of each field. Default: "usual". */
   readonly forms?: readonly CellForm[] | undefined;
   /** Whether a string without special characters can be written as it is. It must hold for one that begins and ends with a visible ASCII character after `#`. */
@@ -225,7 +227,7 @@ export class LineWriter {
       end = this.#putString(value, at);
     else if (isPlainDate(value)) return this.#putTime((value as Date).getTime(), isDayObject(value), n, at);
     else if (typeof value === "object" && value !== null && this.#format.nestsJson && !isDateObject(value))
-      return this.#putNested(value, at);
+      return timeKindOf(value) ? this.#putOther(value, n, at) : this.#putNested(value, at);
     return end < 0 ? this.#putOther(value, n, at) : end;
   }
 
@@ -285,9 +287,9 @@ export class LineWriter {
   }
 
   #putTime(time: number, isDay: boolean, n: number, at: number): number {
-    const { quotesStrings } = this.#format;
-    const form = this.#forms[n];
-    const isIso = this.#hasPlainTimes && (form === "usual" || (form === "days" && time % msPerDay === 0));
+    const { quotesStrings, shortensDays } = this.#format;
+    const form = isDay && shortensDays && this.#forms[n] === "usual" ? "days" : this.#forms[n];
+    const isIso = this.#hasPlainTimes && (form === "days" ? time % msPerDay === 0 : form !== "own");
     let end = isIso ? putTime(this.#bytes, quotesStrings ? at + 1 : at, time) : -1;
     if (end < 0) return this.#putOther(isDay ? dayAt(time) : timeAt(time), n, at);
     if (form === "days") end -= "T00:00:00.000Z".length;

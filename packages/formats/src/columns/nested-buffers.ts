@@ -2,6 +2,7 @@
  * Holds a column of lists or objects as a tree of buffers, with one flat buffer per leaf, as Arrow does. Each part has
  * one row for each value that its parent has. No object of a row is kept, so none has to be copied.
  */
+import { isExactTime } from "@fanfold/job";
 import { isPlainPrototype } from "@fanfold/records";
 import {
   flatBufferFor,
@@ -41,8 +42,10 @@ export class Part {
   fit(value: unknown, isTyped: boolean): number {
     if (value === null || value === undefined) return scalarBytes;
     if (this.#nested !== undefined) return this.#nested.fit(value, isTyped);
-    // An ordinary array among Float32Arrays makes the inferred type a double.
-    if (!isTyped && this.#type.kind === "float32") return Number.NaN;
+    const { kind } = this.#type;
+    // An ordinary array among Float32Arrays makes the inferred type a double. Exact times would come back as bigints.
+    if (!isTyped && (kind === "float32" || isExactTime(kind) || (kind === "date" && !tests.day(value))))
+      return Number.NaN;
     return this.#takes(value) ? sizeOf(value) : Number.NaN;
   }
 

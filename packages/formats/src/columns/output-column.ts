@@ -6,11 +6,12 @@
  */
 
 import { deserialize, serialize } from "node:v8";
-import { type ColumnSpec, hasDecimal, isSwitchedOff, notePath, copyOf as plainCopy } from "@fanfold/job";
+import { type ColumnSpec, isExactTime, isSwitchedOff, notePath, copyOf as plainCopy } from "@fanfold/job";
 import { type Column, holdsDates, storedAt, Utf8Texts } from "@fanfold/records";
 import type { SpilledPart, SpillFile } from "@fanfold/stores";
 import { msPerDay } from "../values/whole-days.js";
 import {
+  exactMsMax,
   objectBytes,
   scalarBytes,
   sizeOf,
@@ -19,22 +20,36 @@ import {
   testNameOf,
   tests,
 } from "./buffer-kinds.js";
-import { type ColumnBuffer, ValueBuffer } from "./column-buffers.js";
+import { type ColumnBuffer, isClonable, ValueBuffer } from "./column-buffers.js";
 import {
   type ColumnType,
   checkPresent,
   commonType,
   isList,
-  storedNested,
+  LateValue,
+  nestedStorer,
   storedValue,
   typeOfAll,
   unfit,
 } from "./column-types.js";
 import { bufferFor, NestedBuffer } from "./nested-buffers.js";
 import { borrowBytes, giveBack } from "./spare-bytes.js";
-import { OutgrownType, typeHolding } from "./wider-types.js";
+import { hasLeaf, isTimeType } from "./time-types.js";
+import { OutgrownType, type TimeGrowth, typeHolding, withTimesOf } from "./wider-types.js";
 
-const inferredKinds = ["string", "number", "boolean", "timestamp", "bytes", "bigint"] as const;
+/** The tests of the values that get a buffer of their own while their type is inferred, with the type of that buffer. */
+const inferredKinds: ReadonlyMap<TestName, ColumnType> = new Map([
+  ["string", { kind: "string" }],
+  ["number", { kind: "number" }],
+  ["boolean", { kind: "boolean" }],
+  ["day", { kind: "date" }],
+  ["timestamp", { kind: "timestamp" }],
+  ["micros", { kind: "timestamp" }],
+  ["bytes", { kind: "bytes" }],
+  ["bigint", { kind: "bigint" }],
+]);
+/** Each of these tests takes the values of those before it. */
+const timeTests: readonly TestName[] = ["day", "timestamp", "micros"];
 
 /** The range of a `Date`, in milliseconds before and after 1970. */
 const timeMsMax = 8.64e15;
@@ -67,9 +82,13 @@ export class OutputColumn {
    */
   #checked: { readonly values: Column["values"]; readonly sizes: Int32Array } | undefined;
 
-  constructor(spec: Omit<ColumnSpec, "type">, type: ColumnType | undefined) {
+  #growth: TimeGrowth | undefined;
+  #storedNested: ((value: unknown) => unknown) | undefined;
+
+  constructor(spec: Omit<ColumnSpec, "type">, type: ColumnType | undefined, growth?: TimeGrowth) {
     this.spec = spec;
     this.type = type;
+    this.#growth = growth;
     this.buffer = bufferFor(type ?? { kind: "nothing" });
     if (type !== undefined && type.minimum !== "empty") this.#setTest(testNameOf(type));
   }
@@ -89,7 +108,11 @@ export class OutputColumn {
   #converted(value: unknown): unknown {
     const { buffer } = this;
     const { name, elements, nested } = this.spec;
-    if (nested !== undefined) return storedNested(value, this.spec);
+    if (nested !== undefined) {
+      this.#checkTimes(value);
+      this.#storedNested ??= nestedStorer(this.spec, this.type!);
+      return this.#storedNested(value);
+    }
     checkPresent(value, this.spec);
     if (elements !== undefined && value !== null && value !== undefined) {
       if (!isList(value)) throw unfit(name, "is a list, and takes only arrays");
@@ -102,6 +125,7 @@ export class OutputColumn {
     }
     const { type } = this;
     if (type === undefined) return copyOf(value, name);
+    this.#checkTimes(value);
     try {
       if (type.minimum !== "empty") return storedValue(value, type, name);
     } catch (error) {
@@ -110,6 +134,34 @@ export class OutputColumn {
     const wider = typeHolding(type, value, name);
     if (wider !== type) throw new OutgrownType(name, wider);
     return storedValue(value, type, name);
+  }
+
+  /** @throws `LateValue` if the column may get a wider type for the times of this value, and needs one */
+  #checkTimes(value: unknown): void {
+    if (this.#growth === undefined) return;
+    const wider = withTimesOf(this.type!, value, this.#growth);
+    if (wider === this.type) return;
+    throw this.#growth === "inferred"
+      ? new LateValue(this.spec.name, "has another kind of time than the first rows", false)
+      : new OutgrownType(this.spec.name, wider);
+  }
+
+  /**
+   * Converts the buffered values to a type that is wider only in its times. Returns false, and changes nothing, if that is not
+   * simple. @throws `UnfitValue`
+   */
+  widen(wider: ColumnType): boolean {
+    const { type } = this;
+    if (type === undefined || type.minimum === "empty") return false;
+    const isEmpty = this.buffer.count === 0 && this.#spilled === undefined;
+    // Stored values cannot be stored again, except for Dates.
+    const isSimple =
+      isTimeType(type) && isTimeType(wider) ? isEmpty || !isExactTime(type.kind) : isEmpty && !type.minimum;
+    if (!isSimple) return false;
+    this.restore();
+    this.#storedNested = undefined;
+    this.#retype(wider, this.buffer.toArray());
+    return true;
   }
 
   /** Appends the last result of `checked`. */
@@ -178,10 +230,18 @@ export class OutputColumn {
     storable: (type: ColumnType) => ColumnType,
     earlier: ColumnType = { kind: "nothing" },
   ): void {
-    const inferred = inferredKinds.find((kind) => kind === this.testName);
-    if (inferred !== undefined) {
-      this.type = commonType(earlier, { kind: inferred }, this.spec.name);
-      this.#setTest(testNameOf(this.type));
+    this.#settle(onMix, storable, earlier);
+    if (!hasLeaf(this.type!, isTimeType) || this.type!.minimum) return;
+    this.#growth = "inferred";
+    if (this.testName === "date") this.#setTest("day");
+  }
+
+  #settle(onMix: () => void, storable: (type: ColumnType) => ColumnType, earlier: ColumnType): void {
+    const inferred = this.testName === "micros" ? undefined : inferredKinds.get(this.testName);
+    const common = inferred && commonType(earlier, inferred, this.spec.name);
+    if (common !== undefined && common.kind === inferred!.kind) {
+      this.type = common;
+      this.#setTest(testNameOf(common));
       return;
     }
     if (this.buffer instanceof NestedBuffer && earlier.kind === "nothing") {
@@ -192,7 +252,11 @@ export class OutputColumn {
     const values = this.buffer.toArray();
     const type = storable(commonType(earlier, typeOfAll(values, name), name));
     if (type.kind === "bigint" && values.some(Number.isInteger)) onMix();
-    const stored = values.map((value) => storedValue(value, type, name));
+    this.#retype(type, values);
+  }
+
+  #retype(type: ColumnType, values: readonly unknown[]): void {
+    const stored = values.map((value) => storedValue(value, type, this.spec.name));
     this.type = type;
     this.#refill(bufferFor(type), testNameOf(type), stored);
   }
@@ -263,7 +327,12 @@ export class OutputColumn {
 
   #adapt(value: unknown): void {
     const isFirst = this.buffer.count === 0 && this.#spilled === undefined;
-    const kind = isFirst ? inferredKinds.find((each) => tests[each](value)) : undefined;
+    const candidates = isFirst
+      ? [...inferredKinds.keys()]
+      : timeTests.includes(this.testName)
+        ? timeTests
+        : [];
+    const kind = candidates.find((each) => tests[each](value));
     if (isFirst && kind === undefined && this.#takesNested) {
       const type = typeOfAll([value], this.spec.name);
       if (type.kind === "list" || type.kind === "object") {
@@ -276,7 +345,11 @@ export class OutputColumn {
       if (buffer.widen(typeOfAll([value], this.spec.name)) && buffer.fit(value, false) >= 0) return;
     } else if (kind === undefined && this.testName === "none") return;
     this.restore();
-    this.#refill(kind ? bufferFor({ kind }) : new ValueBuffer(), kind ?? "none", this.buffer.toArray());
+    this.#refill(
+      kind ? bufferFor(inferredKinds.get(kind)!) : new ValueBuffer(),
+      kind ?? "none",
+      this.buffer.toArray(),
+    );
   }
 
   #refill(buffer: ColumnBuffer, testName: TestName, values: readonly unknown[]): void {
@@ -300,19 +373,22 @@ function copyOf(value: unknown, name: string): unknown {
   }
   typeOfAll([value], name);
   try {
-    return hasDecimal(value) ? plainCopy(value) : structuredClone(value);
+    return isClonable(value) ? structuredClone(value) : plainCopy(value);
   } catch {
     throw unfit(name, "cannot hold an object that cannot be copied, such as a WeakMap or an iterator");
   }
 }
 
 function sizeOfTimes(
-  { values, indices }: Column,
+  { values, indices, holds }: Column,
   { from, to }: Rows,
   name: TestName,
   isOptional: boolean,
 ): number {
   const times = values as ArrayLike<number | undefined>;
+  const takesDays = name === "date" || (name === "day" && holds === "days");
+  const [takesMs, takesAll] = [name === "timestamp", name === "micros" || isExactTime(name)];
+  const msMax = isExactTime(name) ? exactMsMax - 1 : timeMsMax;
   let bytes = 0;
   for (let row = from; row < to; row++) {
     const index = indices === undefined ? row : indices[row]!;
@@ -320,9 +396,8 @@ function sizeOfTimes(
     const fits =
       ms === undefined
         ? isOptional
-        : Math.abs(ms) <= timeMsMax &&
-          Number.isInteger(ms) &&
-          (name === "timestamp" || (name === "date" && ms % msPerDay === 0));
+        : Math.abs(ms) <= msMax &&
+          (takesMs ? Number.isInteger(ms) : takesAll || (takesDays && ms % msPerDay === 0));
     if (!fits) return Number.NaN;
     bytes += ms === undefined ? scalarBytes : objectBytes;
   }

@@ -8,7 +8,7 @@ import type { Column, ColumnBatch } from "@fanfold/records";
 import type { SpillFile } from "@fanfold/stores";
 import type { WriterMemory } from "../writer-memory.js";
 import { type ColumnType, LateValue } from "./column-types.js";
-import { OutputColumn } from "./output-column.js";
+import type { OutputColumn } from "./output-column.js";
 import { type RowSplitter, rowSplitter } from "./row-splitter.js";
 
 /** The most rows in a row group, which is the unit that other programs read at once. */
@@ -38,8 +38,8 @@ export class RowGroup {
   hasFixedColumns = false;
   readonly #columns: Map<string, OutputColumn>;
   readonly #declared: readonly string[] | undefined;
-  /** The column types that the pipeline's plan knows, by name. They apply when a row first has such a column. */
-  readonly #planned: ReadonlyMap<string, ColumnType | undefined>;
+  /** Creates a column when a row first has it. */
+  readonly #columnFor: (name: string) => OutputColumn;
   #bytes = 0;
   /** The part of `#bytes` that has been spilled. */
   #spilledBytes = 0;
@@ -52,9 +52,9 @@ export class RowGroup {
   constructor(
     columns: readonly OutputColumn[],
     declared: readonly string[] | undefined,
-    planned: ReadonlyMap<string, ColumnType | undefined>,
+    columnFor: (name: string) => OutputColumn,
   ) {
-    this.#planned = planned;
+    this.#columnFor = columnFor;
     this.#columns = new Map(columns.map((column) => [column.spec.name, column]));
     this.#declared = declared;
   }
@@ -102,6 +102,20 @@ export class RowGroup {
     }
     this.rows += 1;
     if (columns.length < this.#columns.size) for (const column of this.#columns.values()) this.#pad(column);
+  }
+
+  /**
+   * Gives a column wider times without a new file, which would have to be written twice. Returns false if it is too late for that.
+   * @param names the fields of the row that needs them
+   * @throws `UnfitValue`
+   */
+  widen(name: string, type: ColumnType, names: readonly string[]): boolean {
+    if (this.hasFixedColumns) return false;
+    const columns = names.map((each) => this.#columns.get(each) ?? this.#newColumn(each));
+    if (!columns[names.indexOf(name)]!.widen(type)) return false;
+    for (const column of columns) if (!this.#columns.has(column.spec.name)) this.#insert(column);
+    this.forgetShapes();
+    return true;
   }
 
   /** Adds an object whose shape has generated code. Otherwise it returns false and adds nothing. */
@@ -186,7 +200,7 @@ export class RowGroup {
 
   #newColumn(name: string): OutputColumn {
     if (this.hasFixedColumns) throw new LateValue(name, "is not in the first rows", false);
-    return new OutputColumn({ name, isOptional: true }, this.#planned.get(name));
+    return this.#columnFor(name);
   }
 
   #insert(column: OutputColumn): void {

@@ -83,6 +83,15 @@ function codeOf(
       };
     case "bytes":
       return { test, add: `add(${value})`, size: `${value}.length` };
+    case "micros":
+    case "timestamp_us":
+    case "timestamp_ns":
+      return {
+        test,
+        add: `add(${value})`,
+        size: `typeof ${value} === "bigint" ? ${scalarBytes} : ${objectBytes}`,
+      };
+    case "day":
     case "date":
     case "timestamp":
       return { test, add: `addNumber(${value}.getTime())`, size: objectBytes };

@@ -6,21 +6,33 @@
  */
 
 import { writeFileSync } from "node:fs";
-import { type ColumnSpec, isInferred, isMapObject, ownField } from "@fanfold/job";
-import { type ColumnBatch, holdsDates, rowReader, valueAt } from "@fanfold/records";
+import {
+  type ColumnSpec,
+  isExactTime,
+  isInferred,
+  isMapObject,
+  leavesOf,
+  msPerDay,
+  ownField,
+  withLeaves,
+} from "@fanfold/job";
+import { type Column, type ColumnBatch, holdsDates, rowReader, storedAt, valueAt } from "@fanfold/records";
 import { outputError } from "@fanfold/stores";
 import { isExactInteger } from "../values/whole-numbers.js";
-import { testNameOf, tests } from "./buffer-kinds.js";
+import { type TestName, testNameOf, tests } from "./buffer-kinds.js";
 import { type ColumnType, commonType, declaredType, typeOfAll } from "./column-types.js";
-import { typeForParquet, typeHolding, widerType } from "./wider-types.js";
+import { type TimeGrowth, typeForParquet, typeHolding, widerType, withTimesOf } from "./wider-types.js";
 
 /** The options that readers and writers of Parquet and Arrow share. */
 export interface TableSpec {
   readonly kind: string;
   readonly fields?: readonly ColumnSpec[];
-  /** Without `fields`: the types that a pipeline's plan knows. The rows still decide which columns there are. */
-  readonly planned?: readonly ColumnSpec[];
-  /** Guessed types that earlier rows have widened. */
+  /**
+   * Without `fields`: the option `types`, and the types that a pipeline's plan knows. The rows still decide which columns there
+   * are. `isPlanned` marks days that the writer does not declare, which become timestamps if a function has given them a time.
+   */
+  readonly planned?: readonly (ColumnSpec & { readonly isPlanned?: true })[];
+  /** The types that the file's first row needs, in place of narrower ones. */
   readonly widened?: ReadonlyMap<string, ColumnType>;
   /** The types of all columns, if they were inferred from more rows than this file gets. */
   readonly columnTypes?: readonly TypedColumn[] | undefined;
@@ -52,10 +64,34 @@ export function schemaNotePath(output: string): string {
   return `${output}.schema`;
 }
 
-/** Whether the writer infers any column's type from its rows. */
+/** Whether the rows decide any column's type, if only the unit of a timestamp. */
 export function infersTypes(writer: { readonly kind: string }): writer is TableSpec {
   const { kind, fields } = writer as TableSpec;
-  return (kind === "parquet" || kind === "arrow") && (fields?.some(isInferred) ?? true);
+  return (
+    (kind === "parquet" || kind === "arrow") &&
+    (fields?.some((field) => isInferred(field) || hasOpenUnit(field)) ?? true)
+  );
+}
+
+/** Whether a declared column has a `"timestamp"`, whose unit is the one that its values need. */
+export function hasOpenUnit(column: ColumnSpec): boolean {
+  return leavesOf(column).some(({ type, isTemporal }) => type === "timestamp" && !isTemporal);
+}
+
+/** Returns the declared and planned columns whose times may get a wider type. */
+export function timeGrowths({ fields, planned = [], columnTypes }: TableSpec): Map<string, TimeGrowth> {
+  if (columnTypes !== undefined) return new Map();
+  const asTime = ({ isTemporal: _, ...leaf }: ColumnSpec): ColumnSpec => ({ ...leaf, type: "timestamp" });
+  const columns =
+    fields ??
+    planned.map((column) =>
+      withLeaves(column, (leaf) => (column.isPlanned && leaf.type === "date" ? asTime(leaf) : leaf)),
+    );
+  return new Map(
+    columns
+      .filter((column) => hasOpenUnit(column) && !column.minimum)
+      .map((column) => [column.name, declaredType(column)!]),
+  );
 }
 
 export function plannedTypes({ planned = [], widened }: TableSpec): Map<string, ColumnType | undefined> {
@@ -140,6 +176,7 @@ export class RowSchema {
   readonly #union = new SchemaUnion();
   readonly #inferred: ReadonlySet<string> | undefined;
   readonly #planned: Map<string, ColumnType | undefined>;
+  readonly #growths: ReadonlyMap<string, TimeGrowth>;
   readonly #storable: (type: ColumnType) => ColumnType;
   readonly #fractional = new Set<string>();
   #hasFailed = false;
@@ -149,7 +186,10 @@ export class RowSchema {
     this.#planned = plannedTypes(spec);
     this.#storable = storableIn(spec);
     for (const field of fields ?? []) this.#union.add(field.name, declaredType(field) ?? { kind: "nothing" });
-    this.#inferred = fields && new Set(fields.filter(isInferred).map(({ name }) => name));
+    this.#growths = timeGrowths(spec);
+    const open = fields?.filter((field) => isInferred(field) || hasOpenUnit(field));
+    for (const field of open ?? []) this.#planned.set(field.name, declaredType(field));
+    this.#inferred = open && new Set(open.map(({ name }) => name));
   }
 
   see(row: Readonly<Record<string, unknown>>): void {
@@ -160,21 +200,12 @@ export class RowSchema {
     // The first row gives the columns their order.
     this.see(rowReader(batch)(0) as Record<string, unknown>);
     for (const column of batch.columns) {
-      const { name, holds, values } = column;
+      const { name } = column;
       const type = this.#union.typeOf(name);
       if (this.#inferred?.has(name) === false || type === undefined) continue;
-      const test = type.minimum === "empty" ? "none" : testNameOf(type);
-      const fitting =
-        holds === "texts"
-          ? ["string"]
-          : holdsDates(holds)
-            ? ["timestamp"]
-            : values instanceof Int32Array
-              ? ["int32", "number"]
-              : values instanceof BigInt64Array
-                ? ["bigint", "integer"]
-                : [];
-      for (let row = fitting.includes(test) ? batch.count : 1; row < batch.count; row++) {
+      const own = type.minimum === "empty" ? "none" : testNameOf(type);
+      const test = own === "date" && this.#planned.get(name) === undefined ? "day" : own;
+      for (let row = passesAll(column, batch.count, test) ? batch.count : 1; row < batch.count; row++) {
         const value = valueAt(column, row);
         if (!tests[test](value) && value !== undefined) this.#seeValue(name, value);
         else if (typeof value === "number" && !isExactInteger(value)) this.#fractional.add(name);
@@ -187,6 +218,8 @@ export class RowSchema {
     try {
       const planned = this.#planned.get(name);
       if (planned?.minimum) this.#planned.set(name, typeHolding(planned, value, name));
+      else if (this.#growths.has(name))
+        this.#planned.set(name, withTimesOf(planned!, value, this.#growths.get(name)!));
       this.#union.add(name, this.#planned.get(name) ?? typeOfAll([value], name));
       if (typeof value === "number" && !isExactInteger(value)) this.#fractional.add(name);
     } catch {
@@ -200,4 +233,24 @@ export class RowSchema {
     const isLossy = columns.some(({ name, type }) => type.kind === "bigint" && this.#fractional.has(name));
     return this.#hasFailed || isLossy ? undefined : columns;
   }
+}
+
+/** Whether no value of a column needs a wider type than that of the test. False if the values must be tested one by one. */
+function passesAll(column: Column, count: number, test: TestName): boolean {
+  const { holds, values } = column;
+  if (holds === "texts") return test === "string";
+  if (holdsDates(holds)) {
+    const unitMs =
+      test === "timestamp"
+        ? 1
+        : test === "date" || (test === "day" && holds === "days")
+          ? msPerDay
+          : Number.NaN;
+    if (isExactTime(test)) return true;
+    for (let row = 0; row < count; row++)
+      if (((storedAt(column, row) ?? 0) as number) % unitMs !== 0) return false;
+    return true;
+  }
+  if (values instanceof Int32Array) return test === "int32" || test === "number";
+  return values instanceof BigInt64Array && (test === "integer" || isExactTime(test));
 }

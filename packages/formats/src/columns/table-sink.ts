@@ -26,7 +26,9 @@ import {
   storableIn,
   type TableSpec,
   type TypedColumn,
+  timeGrowths,
 } from "./table-schema.js";
+import { isTimeType } from "./time-types.js";
 import { UnusedColumns } from "./unused-columns.js";
 import { OutgrownType } from "./wider-types.js";
 
@@ -71,7 +73,7 @@ export function endsInList(fields: readonly ColumnSpec[]): boolean {
 export class TableSink implements RecordSink {
   /** Whether the last error was for a row that a file with more columns or fields could hold. */
   isOutgrown = false;
-  /** The wider type that a guessed column needs for that row, if any. */
+  /** The wider type that a guessed column, or one of times, needs for that row, if any. */
   needed: TypedColumn | undefined;
   readonly #spec: TableSpec;
   readonly #file: OutputFile;
@@ -98,21 +100,20 @@ export class TableSink implements RecordSink {
     this.#names = fields?.map(({ name }) => name);
     this.#unused = new UnusedColumns(spec, this.#names);
     this.#endsInList = endsInList(fields ?? []);
-    const columns = new Map(
-      fields?.map((field) => [field.name, new OutputColumn(field, declaredType(field))]),
-    );
-    for (const { name, type } of spec.columnTypes ?? [])
-      columns.set(name, new OutputColumn(columns.get(name)?.spec ?? { name, isOptional: true }, type));
-    const planned = plannedTypes(spec);
+    const [planned, growths] = [plannedTypes(spec), timeGrowths(spec)];
+    const specs = new Map<string, Omit<ColumnSpec, "type">>(fields?.map((field) => [field.name, field]));
+    const columnOf = (name: string, type = planned.get(name)): OutputColumn =>
+      new OutputColumn(specs.get(name) ?? { name, isOptional: true }, type, growths.get(name));
+    const types = new Map(fields?.map((field) => [field.name, declaredType(field)]));
+    for (const { name, type } of spec.columnTypes ?? []) types.set(name, type);
     for (const { name, type } of spec.earlier ?? []) {
-      const own = columns.get(name);
       const mayGrow =
-        type.kind === "list" || type.kind === "object" || type.kind === "nothing" || isDecimalType(type.kind);
-      const fixed =
-        own?.type ?? planned.get(name) ?? (mayGrow && type.minimum === undefined ? undefined : type);
-      columns.set(name, new OutputColumn(own?.spec ?? { name, isOptional: true }, fixed));
+        ["list", "object", "nothing"].includes(type.kind) || isDecimalType(type.kind) || isTimeType(type);
+      const isOpen = mayGrow && (types.get(name) ?? planned.get(name) ?? type.minimum) === undefined;
+      types.set(name, spec.widened?.get(name) ?? (isOpen ? undefined : type));
     }
-    this.#group = new RowGroup([...columns.values()], this.#names, planned);
+    const columns = [...types].map(([name, type]) => columnOf(name, type));
+    this.#group = new RowGroup(columns, this.#names, columnOf);
     this.#file = new OutputFile(path);
     this.#spill = new SpillFile(() => dirname(path));
     this.#memory = new WriterMemory(memory);
@@ -179,13 +180,23 @@ export class TableSink implements RecordSink {
 
   #add(names: readonly string[], values: readonly unknown[]): void {
     try {
-      this.#group.addCells(names, values);
+      this.#addWidening(names, values);
     } catch (error) {
       this.isOutgrown = error instanceof LateValue;
       this.needed = error instanceof OutgrownType ? error.column : undefined;
       throw namingFormat(error, formatNameOf(this.#spec), declaringOption(this.#spec));
     }
     if (this.#group.isDue) this.#makeRoom();
+  }
+
+  #addWidening(names: readonly string[], values: readonly unknown[]): void {
+    try {
+      this.#group.addCells(names, values);
+    } catch (error) {
+      if (!(error instanceof OutgrownType && this.#group.widen(error.column.name, error.column.type, names)))
+        throw error;
+      this.#addWidening(names, values);
+    }
   }
 
   #makeRoom(): void {

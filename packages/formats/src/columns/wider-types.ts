@@ -1,14 +1,18 @@
-/** Widens guessed column types. Any two have a common type, because `json` holds every value. */
+/** Widens guessed column types, and the times in all others. Any two guessed types have a common one, because `json` holds every value. */
+
 import { isDeepStrictEqual } from "node:util";
+import { asDate, ownField } from "@fanfold/job";
 import { isFields } from "../values/json-text.js";
+import { isWholeDay } from "../values/whole-days.js";
 import { type ColumnType, isList, LateValue, storedValue, typeOfAll } from "./column-types.js";
+import { commonTime, isTimeType, timeTypeOf, typeOfDigits } from "./time-types.js";
 
 /** The error for a value that its column holds only with a wider type. */
 export class OutgrownType extends LateValue {
   readonly column: { readonly name: string; readonly type: ColumnType };
 
   constructor(name: string, type: ColumnType) {
-    super(name, "has a value that its guessed type cannot hold", false);
+    super(name, "has a value that its type cannot hold", false);
     this.column = { name, type };
   }
 }
@@ -20,7 +24,6 @@ const keysMax = 100;
 const widenings: readonly (readonly [narrow: string, wide: string])[] = [
   ["int32", "number"],
   ["int32", "bigint"],
-  ["date", "timestamp"],
 ];
 
 /** Returns the type that holds the values of both. The order of the arguments decides only that of fields. */
@@ -37,6 +40,7 @@ function joined(a: ColumnType, b: ColumnType): ColumnType {
     for (const [name, type] of b.fields) fields.set(name, joined(fields.get(name) ?? nothing, type));
     return fields.size > keysMax ? json : { kind: "object", fields };
   }
+  if (isTimeType(a) && isTimeType(b)) return commonTime(a, b);
   const holds = (wide: ColumnType, narrow: ColumnType): boolean =>
     widenings.some((pair) => pair[0] === narrow.kind && pair[1] === wide.kind);
   return a.kind === b.kind || holds(a, b) ? a : holds(b, a) ? b : json;
@@ -48,6 +52,37 @@ export function typeHolding(type: ColumnType, value: unknown, name: string): Col
   const own = joined(type.minimum === "empty" ? nothing : type, narrowestOf(value, name));
   const wider: ColumnType = { ...withoutEmptyObjects(own), minimum: "sampled" };
   return isDeepStrictEqual(wider, type) ? type : wider;
+}
+
+/**
+ * Says which times of a column may get a wider type: all that were inferred from values, or those that are a `timestamp` in
+ * this type.
+ */
+export type TimeGrowth = "inferred" | ColumnType;
+
+/** Returns a type whose times also hold those of this value: the same object if they do. Other misfits are left to `storedValue`. */
+export function withTimesOf(type: ColumnType, value: unknown, growth: TimeGrowth): ColumnType {
+  if (typeof value !== "object" || value === null) return type;
+  if (type.kind === "list") {
+    const inner = growth === "inferred" ? growth : (growth as typeof type).item;
+    const items = type.isMap ? Object.values(value).map((each) => ({ value: each })) : value;
+    if (!Array.isArray(items)) return type;
+    const item = items.reduce((own: ColumnType, each) => withTimesOf(own, each, inner), type.item);
+    return item === type.item ? type : { ...type, item };
+  }
+  if (type.kind === "object") {
+    let fields: Map<string, ColumnType> | undefined;
+    for (const [name, part] of type.fields) {
+      const inner = growth === "inferred" ? growth : (growth as typeof type).fields.get(name)!;
+      const wider = withTimesOf(part, ownField(value, name), inner);
+      if (wider !== part) fields = (fields ?? new Map(type.fields)).set(name, wider);
+    }
+    return fields === undefined ? type : { ...type, fields };
+  }
+  if (!isTimeType(type)) return type;
+  if (growth === "inferred") return commonTime(type, timeTypeOf(value) ?? type);
+  const date = growth.kind === "timestamp" ? asDate(value) : undefined;
+  return date === undefined || isWholeDay(date) ? type : commonTime(type, typeOfDigits(date));
 }
 
 function fits(value: unknown, type: ColumnType): boolean {

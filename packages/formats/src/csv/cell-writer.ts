@@ -5,6 +5,7 @@ import type { LineFormat } from "../columns/line-writer.js";
 import { quotedStart } from "../quoted-start.js";
 import { DateWriter } from "../values/date-writer.js";
 import { jsonTextOf, scalarText, simpleTextOf } from "../values/json-text.js";
+import { isDay } from "../values/whole-days.js";
 
 /** Matches a text that a spreadsheet would treat as a formula. */
 const formula = /^\s*[=+\-@]/;
@@ -51,7 +52,7 @@ export class CellWriter {
     if (typeof value === "bigint" && this.#spec.isForSpreadsheets === true)
       return this.#quoted(guarded(String(value)), path);
     if (typeof value !== "object") return this.#quoted(scalarText(value), path);
-    return this.#quoted(simpleTextOf(value) ?? jsonTextOf(value), path);
+    return this.#quoted(isDay(value) ? String(value) : (simpleTextOf(value) ?? jsonTextOf(value)), path);
   }
 
   /**
@@ -69,6 +70,7 @@ export class CellWriter {
       frame: [...names.map((_, n) => (n === 0 ? "" : delimiter)), "\n"],
       special,
       quotesStrings: false,
+      shortensDays: true,
       refusesEmpty: names.length !== 2,
       isOrdinary: (text) => !hasOddEnds(text),
       forms: this.#dates && names.map((name) => this.#dates!.formOf(name)),

@@ -1,13 +1,13 @@
 /** Formats and parses the names of partition folders, such as `country=de`, as Hive and Spark write them. */
 import { isUtf8 } from "node:buffer";
 import {
+  asDate,
   Decimal,
   dateOfMoment,
   FanfoldError,
   type FolderSpec,
   type FolderValue,
   type IsoSyntax,
-  isDateObject,
   parseIso,
   timeOf,
 } from "@fanfold/job";
@@ -55,9 +55,10 @@ function valueText(column: string, value: unknown, isTimestamp: boolean): string
     value instanceof Decimal
   )
     return String(value);
-  if (isDateObject(value) && !Number.isNaN(value.getTime())) {
+  const date = asDate(value);
+  if (date !== undefined && !Number.isNaN(date.getTime())) {
     // Spark accepts only this format for a timestamp.
-    const time = value
+    const time = date
       .toISOString()
       .replace("T", " ")
       .replace(/(?:\.000)?Z$/, "");

@@ -21,7 +21,9 @@ function typedColumnsOf(writer: WriterSpec): readonly ColumnSpec[] {
   // types, the name can be derived from the value alone.
   if ("planned" in writer) return (writer as TableSpec).planned!.filter(({ type }) => isExactType(type));
   const dates = "dates" in writer ? (writer.dates?.columns ?? []) : [];
-  return dates.flatMap(({ name, type }) => (type === undefined ? [] : { name, type, isOptional: true }));
+  return dates.flatMap(({ name, type, isMinimum }) =>
+    type === undefined || isMinimum ? [] : { name, type, isOptional: true },
+  );
 }
 
 export class RowFolders {

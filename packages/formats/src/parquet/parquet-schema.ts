@@ -65,9 +65,13 @@ export function schemaOf(name: string, type: ColumnType, declared?: ColumnSpec):
     });
     return [{ ...optional, num_children: type.fields.size }, ...fields];
   }
-  return [
-    { ...optional, ...(isDecimalType(type.kind) ? decimalElement(type.kind) : schemaElements[type.kind]) },
-  ];
+  const element = isDecimalType(type.kind) ? decimalElement(type.kind) : schemaElements[type.kind];
+  return [{ ...optional, ...(type.isLocal ? withoutZone(element) : element) }];
+}
+
+/** The converted type of a timestamp would say that it is in UTC. */
+export function withoutZone<E extends Partial<SchemaElement>>({ converted_type: _, ...element }: E): E {
+  return { ...element, logical_type: { ...element.logical_type, isAdjustedToUTC: false } } as E;
 }
 
 function decimalElement(kind: DecimalType): Partial<SchemaElement> {

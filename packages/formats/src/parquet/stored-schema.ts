@@ -7,7 +7,7 @@ import type { SchemaElement } from "hyparquet";
 import type { ColumnBuffer, FixedValues } from "../columns/column-buffers.js";
 import { checkStoredRange, type FormType, type StoredForm } from "../columns/stored-forms.js";
 import { type ChunkValues, chunkValuesOf } from "./chunk-values.js";
-import { unitOf } from "./parquet-values.js";
+import { withoutZone } from "./parquet-schema.js";
 import { ownLeafOf } from "./stored-leaves.js";
 
 export interface StoredLeaf {
@@ -72,11 +72,7 @@ export function storedSchemaOf(
 }
 
 function leafElement(element: SchemaElement, type: string): SchemaElement {
-  if (type !== "timestamp_ntz") return { ...element, ...narrowElements[type] };
-  // The converted type would say that the time is in UTC.
-  const { converted_type: _, ...rest } = element;
-  const unit = unitOf(element) === "NANOS" ? "NANOS" : "MICROS";
-  return { ...rest, logical_type: { type: "TIMESTAMP", isAdjustedToUTC: false, unit } };
+  return type === "timestamp_ntz" ? withoutZone(element) : { ...element, ...narrowElements[type] };
 }
 
 function narrowed(values: FixedValues, type: string, label: string): FixedValues {

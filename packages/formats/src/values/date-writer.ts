@@ -1,10 +1,11 @@
 /** Formats the Dates and exact values of a text output according to its declared types and `dateFormat`. */
 import {
+  asDate,
   type DateColumn,
   type DateColumns,
   type ExactTimeType,
   FanfoldError,
-  isDateObject,
+  finerNanosOf,
   isDateType,
   isExactTime,
   isExactType,
@@ -17,8 +18,8 @@ import { decimalValue, exactTimeText } from "./exact-values.js";
 import { isoText } from "./time-bytes.js";
 import { isWholeDay } from "./whole-days.js";
 
-/** How a column is written: as without declarations, with whole days as `2024-01-31`, or in a way that only `DateWriter` knows. */
-export type CellForm = "usual" | "days" | "own";
+/** How a column is written: as without declarations, with all dates as timestamps, with whole days as `2024-01-31`, or in a way that only `DateWriter` knows. */
+export type CellForm = "usual" | "times" | "days" | "own";
 
 export class DateWriter {
   readonly #format: string;
@@ -35,7 +36,7 @@ export class DateWriter {
   }
 
   /**
-   * Returns the text of a Date, or of a value in a column of an exact type. Returns undefined for other
+   * Returns the text of a Date or a Temporal time, or of a value in a column of an exact type. Returns undefined for other
    * values, and if the job declares nothing for the column.
    *
    * @throws `VALUE_UNSUPPORTED` for a Date that would be read back as a different day, or lose its time of day.
@@ -47,7 +48,7 @@ export class DateWriter {
   formOf(name: string): CellForm {
     const { type, dateFormat, nested } = this.#columns.get(name) ?? this.#others;
     if (dateFormat !== undefined || nested !== undefined) return "own";
-    return type === undefined || type === "timestamp" ? "usual" : type === "date" ? "days" : "own";
+    return type === undefined ? "usual" : type === "timestamp" ? "times" : type === "date" ? "days" : "own";
   }
 
   /** Returns what JSON stores for a field: its text as in `textOf`, its declared parts, or else the value itself. */
@@ -75,8 +76,13 @@ export class DateWriter {
       new FanfoldError("VALUE_UNSUPPORTED", `${this.#format}(): the field "${name}" ${problem}`),
   };
 
-  /** Only a declaration may leave fields out. */
-  readonly #plannedParts: PartRules = { ...this.#parts, keepsOthers: true };
+  /** Only a declaration may leave fields out, or refuse a time of day. */
+  readonly #plannedParts: PartRules = {
+    ...this.#parts,
+    keepsOthers: true,
+    scalar: (value, part, keys) =>
+      part.type === "date" && !isWholeDay(asDate(value)) ? value : this.#parts.scalar(value, part, keys),
+  };
 
   #textOf(
     value: unknown,
@@ -90,12 +96,23 @@ export class DateWriter {
       if (exact !== undefined) return exact;
       throw this.#unfit(
         name,
-        `${typeof value === "string" ? quotedStart(value) : String(value)}, which is not a ${type}`,
+        `${typeof value === "string" ? quotedStart(value) : (asDate(value)?.toJSON() ?? String(value))}, which is not a ${type}`,
       );
     }
-    if (!isDateObject(value)) return undefined;
-    if ((type === undefined && dateFormat === undefined) || (isMinimum && !isWholeDay(value)))
-      return undefined;
+    const date = type === undefined && dateFormat === undefined ? undefined : asDate(value);
+    return date && this.#dateText(date, name, { type, dateFormat, isMinimum });
+  }
+
+  #dateText(
+    value: Date,
+    name: string,
+    {
+      type,
+      dateFormat,
+      isMinimum,
+    }: { readonly [K in keyof Omit<DateColumn, "name">]: DateColumn[K] | undefined },
+  ): string | undefined {
+    if (isMinimum && !isWholeDay(value)) return undefined;
     if (Number.isNaN(value.getTime())) throw this.#unfit(name, "an invalid Date");
     const pattern = dateFormat === undefined ? undefined : DatePattern.of(dateFormat);
     const hasTime = pattern?.hasTime === true;
@@ -105,7 +122,8 @@ export class DateWriter {
         name,
         `${value.toISOString()}, which has a time of day; write midnight in UTC, or declare it as "timestamp"`,
       );
-    const text = pattern === undefined ? isoText(value).replace(/T.*/, "") : pattern.write(value);
+    const fraction = finerNanosOf(value) === 0 ? undefined : value.toISOString().slice(0, -1).split(".")[1];
+    const text = pattern === undefined ? isoText(value).replace(/T.*/, "") : pattern.write(value, fraction);
     if (text !== undefined) return text;
     throw this.#unfit(
       name,

@@ -13,7 +13,7 @@
  * | other typed arrays | array of numbers |
  * | Map | array of `[key, value]` pairs |
  * | Set | array |
- * | Decimal, RegExp, Error | string |
+ * | Decimal, Temporal, RegExp, Error | string |
  * | an instance without fields of its own, such as a URL | the result of its `toJSON()`; without one `{}`, with a warning |
  *
  * Lone surrogates are escaped, and so preserved. No other value silently becomes `null` or is omitted.
@@ -30,6 +30,7 @@ import {
   isOfBuiltIn,
   isSetObject,
   type JsonDialect,
+  timeKindOf,
   warnJob,
   writeJson,
 } from "@fanfold/job";
@@ -96,7 +97,7 @@ export function isPlainJson(value: unknown, depth: number): boolean {
 }
 
 /**
- * Returns the text of an object that all text formats write as a single string: a date, bytes, a Decimal, a regular
+ * Returns the text of an object that all text formats write as a single string: a date, a Temporal time, bytes, a Decimal, a regular
  * expression or an error.
  */
 export function simpleTextOf(value: object): string | undefined {
@@ -107,7 +108,8 @@ export function simpleTextOf(value: object): string | undefined {
   if (isOfBuiltIn(value, ArrayBuffer)) return Buffer.from(value).toString("base64");
   if (value instanceof DataView)
     return simpleTextOf(new Uint8Array(value.buffer, value.byteOffset, value.byteLength));
-  if (value instanceof Decimal || isOfBuiltIn(value, RegExp) || isErrorObject(value)) return String(value);
+  if (value instanceof Decimal || timeKindOf(value) || isOfBuiltIn(value, RegExp) || isErrorObject(value))
+    return String(value);
   return undefined;
 }
 

@@ -1,9 +1,10 @@
 /** Converts values to the cells of a workbook. A value that Excel would change becomes text, which holds it exactly. */
 import {
+  asDate,
   type DateColumn,
   Decimal,
   FanfoldError,
-  isDateObject,
+  finerNanosOf,
   isDecimalType,
   isExactTime,
 } from "@fanfold/job";
@@ -78,9 +79,8 @@ export class WrittenColumn {
     if (typeof value === "number") return this.#ofNumber(value);
     if (typeof value === "bigint" || value instanceof Decimal) return this.#ofDigits(String(value));
     if (typeof value !== "object") return this.#ofText(scalarText(value));
-    if (isDateObject(value)) return this.#ofDate(value);
-    if (/Temporal\.(?:Instant|PlainDate(?:Time)?)\]/.test(Object.prototype.toString.call(value)))
-      return this.#ofIsoText(String(value));
+    const date = asDate(value);
+    if (date !== undefined) return this.#ofDate(date);
     return this.#ofText(simpleTextOf(value) ?? jsonTextOf(value));
   }
 
@@ -119,7 +119,7 @@ export class WrittenColumn {
 
   #ofDate(date: Date): WrittenCell {
     const ms = date.getTime();
-    if (!(ms >= timesMs.from && ms < timesMs.to))
+    if (!(ms >= timesMs.from && ms < timesMs.to) || finerNanosOf(date) > 0)
       return this.#ofInexact(simpleTextOf(date)!.replace("T00:00:00.000Z", ""));
     this.#hasTimes = true;
     this.#timeFormat = Math.max(this.#timeFormat, ms % 1000 !== 0 ? 2 : ms % msPerDay !== 0 ? 1 : 0);

@@ -1,6 +1,13 @@
 /** Decides whether declared fields fit the columns of a table, and how they are stored there. */
 import type { FormType, StoredForm } from "@fanfold/formats";
-import { type ColumnSpec, columnTypeText, digitsOf, isDecimalType, nestingOf } from "@fanfold/job";
+import {
+  type ColumnSpec,
+  columnTypeText,
+  digitsOf,
+  isDecimalType,
+  isExactTime,
+  nestingOf,
+} from "@fanfold/job";
 import { type Field, kindOf, partsOf, scalarTypeOf, typeText } from "../format/schema.js";
 
 /** Its message continues a sentence about the table. */
@@ -104,5 +111,6 @@ function fitsScalar(declared: ColumnSpec["type"], type: string): boolean {
   const stored = scalarTypeOf(type);
   if (isDecimalType(declared) && isDecimalType(stored))
     return digitsOf(declared).scale === digitsOf(stored).scale;
+  if (declared === "timestamp") return isExactTime(stored);
   return stored !== "any" && (declared === stored || alsoTaken[type]?.includes(declared) === true);
 }

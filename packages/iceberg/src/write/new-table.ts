@@ -58,6 +58,7 @@ export function newTableOf(declared: readonly ColumnSpec[], partitionBy: readonl
 }
 
 function scalarOf(field: ColumnSpec): string {
+  if (field.type === "timestamp") return "timestamptz";
   const type = isDecimalType(field.type)
     ? field.type
     : [...declaredTypes].find(([, own]) => own === field.type)?.[0];

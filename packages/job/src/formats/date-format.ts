@@ -35,7 +35,7 @@ export interface DateColumn {
   readonly nested?: NestedSpec;
   /** Set for a type that the plan has inferred. A table that the job updates may have it in another form. */
   readonly isPlanned?: true;
-  /** Set for a guessed type. A value that has outgrown it is written as if it had none. */
+  /** Set for a guessed type, and for planned days. A value that has outgrown it is written as if it had none. */
   readonly isMinimum?: true;
 }
 

@@ -112,9 +112,11 @@ export function delta(options: GivenOptions = {}): Reader<unknown> & Writer {
   const unknown = names.find((name) => !fields?.some((field) => field.name === name));
   if (unknown !== undefined)
     throw formatInvalid(`delta: partitionBy has "${unknown}", which is not in fields`);
-  // Delta Lake stores times in microseconds.
+  // Delta Lake stores times in microseconds. A merge reads the table with these fields too, and compares their values with the job's.
   const written = fields?.map((field) =>
-    withLeaves(field, (leaf) => (leaf.type === "timestamp" ? { ...leaf, type: "timestamp_us" } : leaf)),
+    withLeaves(field, ({ isTemporal: _, ...leaf }) =>
+      leaf.type === "timestamp" ? { ...leaf, type: "timestamp_us" } : leaf,
+    ),
   );
   const table = { kind: "delta", ...(timeZone && { timeZone }) } as const;
   const upsert = upsertOf(options, fields ?? []);

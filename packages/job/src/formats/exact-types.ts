@@ -70,3 +70,7 @@ export function exactTimeOf(date: Date, type: ExactTimeType): bigint | undefined
   if (type === "timestamp_ns") return epochNanosOf(date);
   return finerNanosOf(date) % 1000 === 0 ? epochNanosOf(date) / 1000n : undefined;
 }
+
+/** The end of a message about a time that has more digits than its column. */
+export const roundingAdvice =
+  'round it first, as in instant.round("microsecond") or new Date(date.getTime()), or write it as text';

@@ -65,9 +65,11 @@ export function iceberg(
   )
     throw formatInvalid('iceberg: partitionBy must be a list, such as ["shop", "day(created)"]');
   const fields = options.fields && columnSpecs("iceberg", options.fields);
-  // Iceberg stores times in microseconds.
+  // Iceberg stores times in microseconds. An "instant" takes the unit of the table's column.
   const written = fields?.map((field) =>
-    withLeaves(field, (leaf) => (leaf.type === "timestamp" ? { ...leaf, type: "timestamp_us" } : leaf)),
+    withLeaves(field, (leaf) =>
+      leaf.type === "timestamp" && !leaf.isTemporal ? { ...leaf, type: "timestamp_us" } : leaf,
+    ),
   );
   const read = snapshot === undefined ? {} : { snapshot: String(snapshot) };
   const table: Reader<unknown> & Writer = {

@@ -4,7 +4,7 @@
  * warning.
  */
 
-import { isByteArray, isDateObject } from "@fanfold/job";
+import { finerNanosOf, isByteArray, isDateObject, roundingAdvice } from "@fanfold/job";
 import { PostgresError } from "../server/server-options.js";
 import type { Warn } from "./column-warnings.js";
 
@@ -115,7 +115,7 @@ function checkScale(value: Scalar, text: string, { type, modifier = -1, warn }: 
 
 function checkDate(value: Scalar, text: string, column: LimitedColumn): void {
   if (isDateObject(value)) {
-    if (value.getTime() % dayMs === 0) return;
+    if (value.getTime() % dayMs === 0 && finerNanosOf(value) === 0) return;
     refuse(
       column,
       `${text}, which has a time of day; write midnight in UTC or text such as "2026-03-08", or use timestamptz`,
@@ -132,7 +132,13 @@ function checkDate(value: Scalar, text: string, column: LimitedColumn): void {
 function checkTime(value: Scalar, text: string, column: LimitedColumn): void {
   const { type, modifier = -1, warn } = column;
   const digits = modifier < 0 ? secondDigitsMax : modifier;
-  if (isDateObject(value) && digits >= 3) return;
+  if (isDateObject(value)) {
+    const nanos = finerNanosOf(value);
+    if (nanos === 0 && digits >= 3) return;
+    // A column with fewer digits is meant to round.
+    if (nanos % 1000 !== 0 && digits === secondDigitsMax)
+      refuse(column, `${text}, because it keeps only microseconds; ${roundingAdvice}`);
+  }
   checkDayOrder(value, text, column);
   const [, fraction = "", zone = ""] =
     /\d:\d\d(?::\d\d)?(?:\.(\d+))?\s*(?:[AP]M\b)?(.*?)(?: BC)?$/i.exec(text) ?? [];

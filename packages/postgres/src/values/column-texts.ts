@@ -1,6 +1,14 @@
 /** Converts JavaScript values to the column text of COPY. */
 
-import { Decimal, type ExactTimeType, isByteArray, isDateObject, unitsPerMs } from "@fanfold/job";
+import {
+  asDate,
+  Decimal,
+  type ExactTimeType,
+  isByteArray,
+  isDateObject,
+  timeKindOf,
+  unitsPerMs,
+} from "@fanfold/job";
 import { PostgresError } from "../server/server-options.js";
 import { checkLimits, type LimitedColumn } from "./column-limits.js";
 import { jsonText } from "./json-text.js";
@@ -35,6 +43,7 @@ export function columnText(value: unknown, column: TableColumn): string | null {
   }
   if (typeof value === "bigint" && column.timeUnit !== undefined && timeType.test(type))
     return columnText(exactTimeValue(value, column.timeUnit), column);
+  if (timeKindOf(value)) return columnText(timeType.test(type) ? asDate(value) : String(value), column);
   if (value instanceof Decimal) return columnText(String(value), column);
   if (Array.isArray(value) || holdsNumbers(value, type)) {
     if (type.endsWith("[]")) return arrayText(value, { ...column, type: type.slice(0, -2) });

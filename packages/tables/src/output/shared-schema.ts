@@ -104,7 +104,9 @@ async function rewrittenTo(
     // A missing file means that an earlier try to publish also stopped at this file, and has already moved it
     // unchanged.
     if (osCodeOf(error) === "ENOENT") return { files, isWhole: false };
-    if (!(error instanceof FanfoldError) || error.code !== "VALUE_UNSUPPORTED") throw error;
+    // Reading a time in a unit that lacks its digits fails too.
+    if (!(error instanceof FanfoldError && ["VALUE_UNSUPPORTED", "RECORD_MALFORMED"].includes(error.code)))
+      throw error;
     warn(error.message);
     return { files, isWhole: false };
   }

@@ -1,5 +1,13 @@
 /** Finds out how the table that a job updates stores its rows: its files' extension, and the types and texts of its columns. */
-import { ColumnNames, type ColumnType, fileRecords, folderValues, lookIntoFile } from "@fanfold/formats";
+import {
+  ColumnNames,
+  type ColumnType,
+  fileRecords,
+  folderValues,
+  lookIntoFile,
+  type StoredPart,
+  type StoredType,
+} from "@fanfold/formats";
 import {
   FanfoldError,
   ownField,
@@ -23,6 +31,10 @@ export interface StoredTable {
   header?: string | undefined;
   /** The columns of Parquet or Arrow files. */
   readonly types: Map<string, ColumnType>;
+  /** The nested types of the first Parquet or Arrow file, if it has any. */
+  parts?: Map<string, Omit<StoredPart, "name">>;
+  /** The columns of the first CSV file whose first rows have a day as a timestamp, if there are any. */
+  longDays?: readonly string[];
   /** The first value of each wanted column that is stored as text, in a file or in a folder's name. */
   readonly texts: Map<string, string>;
 }
@@ -69,10 +81,18 @@ async function lookInto(
   writer: { readonly kind: string },
   { table, open, isFirst }: { table: StoredTable; open: Set<string>; isFirst: boolean },
 ): Promise<void> {
-  if (writer.kind === "csv") table.header ??= await firstLineOf(path);
+  if (writer.kind === "csv" && table.header === undefined) {
+    const lines = await firstRecordsOf(path, textLines().reader as ReaderSpec);
+    table.header = lines[0] as string | undefined;
+    if (lines.some((line) => String(line).includes(midnight)))
+      table.longDays = await longDaysIn(path, writer as WriterSpec);
+  }
   if (writer.kind === "parquet" || writer.kind === "arrow") {
-    for (const [name, type] of (await typesIn(path, writer.kind)) ?? [])
+    for (const [name, { declared, nested }] of (await typesIn(path, writer.kind)) ?? []) {
+      const type = typeOf(declared);
       if ((type.kind !== "nothing" && open.delete(name)) || isFirst) table.types.set(name, type);
+      if (nested !== undefined && isFirst) table.parts = (table.parts ?? new Map()).set(name, nested);
+    }
   } else if (open.size > 0) await findTexts(path, writer as WriterSpec, open, table.texts);
 }
 
@@ -89,13 +109,31 @@ async function someFilesLike(out: string, path: string): Promise<ReadonlySet<str
   return paths;
 }
 
-async function firstLineOf(path: string): Promise<string | undefined> {
-  const reader = textLines().reader as ReaderSpec;
+async function firstRecordsOf(path: string, reader: ReaderSpec): Promise<readonly unknown[]> {
   const split = await splitOfFile(path, reader);
-  if (split === undefined) return undefined;
+  if (split === undefined) return [];
   for await (const { records } of fileRecords(reader, { skipsMalformed: true, isQuiet: true }).batches(split))
-    if (records.length > 0) return String(records[0]);
-  return undefined;
+    if (records.length > 0) return records;
+  return [];
+}
+
+export const midnight = "T00:00:00.000Z";
+
+async function longDaysIn(path: string, writer: WriterSpec): Promise<readonly string[]> {
+  const cells = (await firstRecordsOf(path, textReaderOf(writer))).flatMap((row) =>
+    Object.entries(row as object),
+  );
+  return [
+    ...new Set(
+      cells.flatMap(([name, text]) => (String(text).slice("2026-03-02".length) === midnight ? name : [])),
+    ),
+  ];
+}
+
+function textReaderOf(writer: WriterSpec): ReaderSpec {
+  if (writer.kind !== "csv") return { kind: "jsonLines", lines: true } as ReaderSpec;
+  const { delimiter, quote, escape: escaping } = writer;
+  return { kind: "csv", header: true, isMultiline: true, delimiter, quote, escape: escaping } as ReaderSpec;
 }
 
 /** Moves the `open` columns that have a value in a CSV or JSON file to `texts`. */
@@ -105,18 +143,7 @@ async function findTexts(
   open: Set<string>,
   texts: Map<string, string>,
 ): Promise<void> {
-  const reader = (
-    writer.kind === "csv"
-      ? {
-          kind: "csv",
-          header: true,
-          isMultiline: true,
-          delimiter: writer.delimiter,
-          quote: writer.quote,
-          escape: writer.escape,
-        }
-      : { kind: "jsonLines", lines: true }
-  ) as ReaderSpec;
+  const reader = textReaderOf(writer);
   const split = await splitOfFile(path, reader);
   if (split === undefined) return;
   for await (const { records } of fileRecords(reader, { skipsMalformed: true, isQuiet: true }).batches(
@@ -169,11 +196,11 @@ async function splitOfFile(path: string, reader: ReaderSpec): Promise<Split | un
   return (await planSplits({ inputs: [path], reader, splitBytes: undefined, warn: () => undefined }))[0];
 }
 
-async function typesIn(path: string, kind: string): Promise<ReadonlyMap<string, ColumnType> | undefined> {
+async function typesIn(path: string, kind: string): Promise<ReadonlyMap<string, StoredType> | undefined> {
   const reader = { kind } as ReaderSpec;
   const range = (await splitOfFile(path, reader))?.ranges[0];
   const { columns, types } = range === undefined ? {} : await lookIntoFile(reader, range);
-  return types && new Map(types.map(({ declared }, index) => [columns!.names[index]!, typeOf(declared)]));
+  return types && new Map(types.map((type, index) => [columns!.names[index]!, type]));
 }
 
 /**

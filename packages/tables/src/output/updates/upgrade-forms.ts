@@ -15,7 +15,7 @@ import {
   type Writer,
   type WriterSpec,
 } from "@fanfold/job";
-import { type StoredTable, storedTable, type Update } from "./stored-table.js";
+import { midnight, type StoredTable, storedTable, type Update } from "./stored-table.js";
 
 export interface WritingTask {
   readonly program: {
@@ -76,11 +76,18 @@ async function writerFor(job: UpdatingJob, output: string, writer: PlannedWriter
   const { compression } = writer as CompressionOption;
   const isCompressible =
     keepsFiles && !isTyped && (compression !== undefined || textFormats.includes(writer.kind));
+  const shortensDays = writer.kind === "csv" && dates?.dateFormat === undefined;
   const table =
-    wanted.length > 0 || isCompressible ? await cachedTable(job, output, writer, wanted) : undefined;
+    wanted.length > 0 || isCompressible || shortensDays
+      ? await cachedTable(job, output, writer, wanted)
+      : undefined;
   if (table === undefined) return writer;
   const types = planned.map((column) => typeLike(table, column));
   const forms = dates?.columns.map((column) => formLike(table.texts.get(column.name), column)) ?? [];
+  // Without a type, days were written as timestamps.
+  const longDays = (shortensDays ? (table.longDays ?? []) : [])
+    .filter((name) => !forms.some((column) => column.name === name))
+    .map((name): DateColumn => ({ name, type: "timestamp" }));
   const stored = isCompressible ? compressionOf(table.extension, writer) : compression;
   const changed = [
     ...types.filter((each, n) => each !== planned[n]),
@@ -95,7 +102,7 @@ async function writerFor(job: UpdatingJob, output: string, writer: PlannedWriter
     ...writer,
     ...(stored !== compression && { compression: stored }),
     ...(types.length > 0 && { planned: types }),
-    ...(dates && { dates: { ...dates, columns: forms } }),
+    ...((dates || longDays.length > 0) && { dates: { ...dates, columns: [...forms, ...longDays] } }),
     ...(keepsFiles && table.header !== undefined && { earlier: { output, header: table.header } }),
     ...(kept.length > 0 && { warning }),
   } as PlannedWriter;
@@ -138,7 +145,7 @@ function mayDiffer({ name, type, dateFormat, isPlanned }: DateColumn, writer: Wr
 function formLike(text: string | undefined, column: DateColumn): DateColumn {
   const { name, type, dateFormat, isPlanned } = column;
   if (text === undefined || type === undefined) return column;
-  if (type === "date") return text.endsWith("T00:00:00.000Z") ? { name, type: "timestamp" } : column;
+  if (type === "date") return text.endsWith(midnight) ? { name, type: "timestamp" } : column;
   if (isDecimalType(type)) return text.includes(".") ? { name } : column;
   const pattern = dateFormat === undefined ? undefined : DatePattern.of(dateFormat);
   // A pattern may itself write digits only, or ISO 8601.
