@@ -104,7 +104,7 @@ describe.runIf(hasPython(["pyarrow", "deltalake"], "time units"))("with pyarrow"
     const outputs: Written[] = [];
     for (const given of units)
       for (const declared of units.filter((unit) => format !== "delta" || unit !== "timestamp_ns")) {
-        const stored = format === "delta" ? "timestamp_us" : declared;
+        const stored = format === "delta" ? "timestamp_us" : declared === "timestamp" ? given : declared;
         const unit = stored.split("_")[1] ?? "ms";
         const [times, empty, full] = [timesOf(given), newPath(), newPath()];
         const none = times.filter(({ id }) => id < 0);
@@ -120,7 +120,12 @@ describe.runIf(hasPython(["pyarrow", "deltalake"], "time units"))("with pyarrow"
           digits[stored] < digits[given] ? ["PRECISION_LOST"] : [],
         ]);
         outputs.push(
-          { path: empty, format, texts: [], unit },
+          {
+            path: empty,
+            format,
+            texts: [],
+            unit: format !== "delta" && declared === "timestamp" ? "ms" : unit,
+          },
           { path: full, format, texts: textsOf(given), unit },
         );
       }
@@ -149,7 +154,7 @@ describe.runIf(hasPython(["pyarrow", "deltalake"], "time units"))("with pyarrow"
     expect(warnings.join()).toContain("cuts digits");
     const sized = [...texts.slice(0, 400), ...texts.slice(200)];
     const answers = await compared([
-      { path: join(project.out, "sized"), format: "parquet", texts: sized, unit: "ms" },
+      { path: join(project.out, "sized"), format: "parquet", texts: sized, unit: "ns" },
       { path: project.table, format: "delta", texts, unit: "us" },
     ]);
     for (const { got, wanted } of answers) expect(got).toEqual(wanted);
@@ -221,7 +226,7 @@ it("numbers the files of a folder whose times become equal", async () => {
     "timestamp_ns",
     [1, 2, 3].map((n) => `2031-07-09T12:00:00.00000000${n}Z`),
   );
-  const writer = inFolders(["at"], parquet({ types: { at: "timestamp" } }));
+  const writer = inFolders(["at"], parquet({ types: { at: "timestamp_us" } }));
   await saveAll(path, { t: times.write(writer, { rowsPerFile: 2 }) }, quiet);
   const [only, ...others] = readdirSync(join(path, "t"));
   expect([readdirSync(join(path, "t", only!)).length, others]).toEqual([2, []]);
@@ -234,18 +239,25 @@ it("refuses a time that nanoseconds cannot hold", async () => {
     ).rejects.toMatchObject({ code: "VALUE_UNSUPPORTED", message: expect.stringContaining("1677 to 2262") });
 });
 
-it("warns of a time that has passed a function, if it looks like the other unit", async () => {
+it("refuses or warns of a time that has passed a function, if it looks like the other unit", async () => {
   const copied = (given: "timestamp_us" | "timestamp_ns", at: Unit) =>
     timesOf(given, [noon.text])
       .map((row) => structuredClone(row))
       .save(newPath(), parquet({ types: { at } }), quiet);
-  expect(await codesOf(copied("timestamp_ns", "timestamp_us"))).toEqual(["TYPE_LOST"]);
+  await expect(copied("timestamp_ns", "timestamp_us")).rejects.toThrow(
+    /1941364800000001000 would be in the year/,
+  );
   expect(await codesOf(copied("timestamp_us", "timestamp_ns"))).toEqual(["OUTPUT_FORM"]);
   expect(await codesOf(copied("timestamp_us", "timestamp_us"))).toEqual([]);
   const asDate = timesOf("timestamp_us", [noon.text])
     .map((row) => structuredClone(row))
     .save(newPath(), jsonLines({ fields: { at: "timestamp" } }) as never, quiet);
   expect(await codesOf(asDate)).toEqual(["TYPE_LOST"]);
+});
+
+it("copies the last day of 9999 in a western zone, which marks an open end", async () => {
+  const copied = timesOf("timestamp_us", ["9999-12-31T23:59:59-08:00"]).map((row) => structuredClone(row));
+  expect(await writtenBy(copied)).toEqual([253_402_329_599_000_000n]);
 });
 
 it("says what to declare for nanoseconds in a Delta table", async () => {

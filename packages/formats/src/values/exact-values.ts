@@ -9,10 +9,8 @@ import {
   type DecimalType,
   decimalOf,
   type ExactTimeType,
-  epochNanosOf,
   exactTimeOf,
   type FieldSpec,
-  finerNanosOf,
   isDateObject,
   unitsPerMs,
 } from "@fanfold/job";
@@ -39,16 +37,9 @@ export function exactTime(
  * milliseconds from `Date.now()`.
  */
 export function writtenTime(value: unknown, type: ExactTimeType): bigint | undefined {
-  if (typeof value === "number") return undefined;
-  const date = asDate(value);
-  const time = date ? unitsOf(date, type) : exactTime(value, { name: "", type, isOptional: false }, type);
+  const field = { name: "", type, isOptional: false };
+  const time = typeof value === "number" ? undefined : exactTime(asDate(value) ?? value, field, type);
   return time !== undefined && BigInt.asIntN(64, time) === time ? time : undefined;
-}
-
-function unitsOf(date: Date, type: ExactTimeType): bigint | undefined {
-  if (Number.isNaN(date.getTime())) return undefined;
-  if (type === "timestamp_ns") return epochNanosOf(date);
-  return finerNanosOf(date) % 1000 === 0 ? epochNanosOf(date) / 1000n : undefined;
 }
 
 /** Returns the time in ISO 8601. */
