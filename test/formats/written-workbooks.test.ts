@@ -58,6 +58,31 @@ const sale = {
 };
 
 describe.skipIf(!hasPython(["openpyxl"], "written workbooks"))("a written workbook", () => {
+  it("has the local times of its timeZone, which are read back", async () => {
+    const [path, timeZone, day] = [newPath(), "Europe/Berlin", new Date("2026-10-25")];
+    const format = xlsx({ fields: { day: "date", at: "timestamp" }, timeZone });
+    // The first is a local midnight, the second a midnight in UTC, and the last in the repeat of an hour.
+    const rows = ["2026-10-24T22:00Z", "2026-10-25T00:00Z", "2026-10-25T01:30Z"].map((at) => ({
+      day,
+      at: new Date(at),
+    }));
+    await from(rows).save(path, format, quiet);
+    expect((await rowsOf(path)).slice(1)).toEqual(
+      ["d:2026-10-25 00:00:00", "d:2026-10-25 02:00:00", "s:2026-10-25T01:30:00.000Z"].map((at) => [
+        "d:2026-10-25 00:00:00",
+        at,
+      ]),
+    );
+    expect(await from(path, format).toArray()).toEqual(rows);
+    const cells = await from(path, xlsx({ timeZone })).toArray();
+    expect([cells.slice(0, 2), `${cells[0]!["day"]}`]).toEqual([rows.slice(0, 2), "2026-10-25"]);
+    const [first] = await from(
+      path,
+      xlsx({ fields: { day: "plain_date", at: "instant" }, timeZone }),
+    ).toArray();
+    expect([first!.day.dayOfWeek, first!.at.epochMilliseconds]).toEqual([7, rows[0]!.at.getTime()]);
+  });
+
   it("has the types of its values", async () => {
     const path = newPath();
     const { warnings } = await from([sale]).save(path, xlsx({ sheet: "Q1 & Q2" }));

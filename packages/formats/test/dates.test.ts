@@ -170,3 +170,35 @@ def answer(request):
     expect(await written(writer, rows)).toBe(text);
   });
 });
+
+describe.each([csv, jsonLines] as (typeof csv)[])("a writer with timeZone: %#", (format) => {
+  const fields = { day: "date", at: "timestamp", us: "timestamp_us" } as const;
+  const formatOf = (zone: string) =>
+    format({ fields, timeZone: "Europe/Berlin", dateFormat: `d.M.yyyy HH:mm:ss.SSSSSS${zone}` });
+  const rowAt = (time: string) => ({
+    day: new Date("2026-10-25"),
+    at: new Date(time),
+    us: BigInt(Date.parse(time)) * 1000n + 1n,
+  });
+
+  it("writes local times, which are read back", async () => {
+    const { reader, writer } = formatOf("");
+    const rows = ["2026-10-25T00:30Z", "2026-10-25T02:00Z", "2026-03-29T01:00Z", "2026-07-01T22:00Z"].map(
+      rowAt,
+    );
+    const path = await write(writer, rows);
+    expect(readFileSync(path, "utf8")).toMatch(
+      /25.10.2026 00:00:00.*25.10.2026 02:30:00.000000.*25.10.2026 02:30:00.000001/,
+    );
+    expect(await rowsOf(reader, path)).toEqual(rows);
+  });
+
+  it("needs an offset for a time in a repeated hour", async () => {
+    const rows = [rowAt("2026-10-25T01:30Z")];
+    await expect(write(formatOf("").writer, rows)).rejects.toThrow(
+      /"at" cannot hold 2026-10-25T01:30.*twice.*XXX/,
+    );
+    const { reader, writer } = formatOf("XXX");
+    expect(await rowsOf(reader, await write(writer, rows))).toEqual(rows);
+  });
+});

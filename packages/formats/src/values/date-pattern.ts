@@ -128,6 +128,7 @@ const tokens: Readonly<Record<Exclude<DateToken, "SSS" | "yy">, Token>> = {
 
 export class DatePattern {
   readonly hasTime: boolean;
+  readonly hasZone: boolean;
   /** The number of digits that are written after the second. */
   readonly fractionDigits: number;
   /** The text between the year and the day, if the pattern begins with those two. ISO 8601 has the month in second place instead. */
@@ -158,6 +159,7 @@ export class DatePattern {
     );
     this.#expression = new RegExp(`^${sources.join("")}$`, "i");
     this.hasTime = [tokens.HH, tokens.H, tokens.hh, tokens.h].some((hour) => this.#tokens.includes(hour));
+    this.hasZone = this.#tokens.includes(tokens.XX) || this.#tokens.includes(tokens.XXX);
     const [year, day] = this.#tokens;
     const isYearDay = year === tokens.yyyy && (day === tokens.dd || day === tokens.d);
     this.yearDaySeparator = isYearDay ? this.#parts.slice(1, this.#parts.indexOf(day!)).join("") : undefined;

@@ -7,10 +7,12 @@ import {
   FanfoldError,
   finerNanosOf,
   isDateType,
+  isDayObject,
   isExactTime,
   isExactType,
   nestedValue,
   type PartRules,
+  ZoneOffsets,
 } from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";
 import { DatePattern } from "./date-pattern.js";
@@ -24,12 +26,14 @@ export type CellForm = "usual" | "times" | "days" | "own";
 export class DateWriter {
   readonly #format: string;
   readonly #point: string;
+  readonly #timeZone: string | undefined;
   readonly #columns: ReadonlyMap<string, DateColumn>;
   readonly #others: Omit<DateColumn, "name">;
 
   /** @param format the writer's name, for messages @param point the decimal separator */
-  constructor(format: string, { columns, ...others }: DateColumns, point = ".") {
+  constructor(format: string, { columns, timeZone, ...others }: DateColumns, point = ".") {
     this.#point = point;
+    this.#timeZone = timeZone;
     this.#format = format;
     this.#columns = new Map(columns.map((column) => [column.name, column]));
     this.#others = others;
@@ -123,7 +127,11 @@ export class DateWriter {
         `${value.toISOString()}, which has a time of day; write midnight in UTC, or declare it as "timestamp"`,
       );
     const fraction = finerNanosOf(value) === 0 ? undefined : value.toISOString().slice(0, -1).split(".")[1];
-    const text = pattern === undefined ? isoText(value).replace(/T.*/, "") : pattern.write(value, fraction);
+    const isDay = type === undefined ? isDayObject(value) && isWholeDay(value) : type === "date";
+    const text =
+      pattern === undefined
+        ? isoText(value).replace(/T.*/, "")
+        : pattern.write(isDay ? value : this.#clockOf(value, name, pattern), fraction);
     if (text !== undefined) return text;
     throw this.#unfit(
       name,
@@ -142,9 +150,20 @@ export class DateWriter {
     )
       return iso;
     const [second, fraction] = iso.slice(0, -1).split(".");
-    const text = pattern.write(new Date(`${second}Z`), fraction);
+    const text = pattern.write(this.#clockOf(new Date(`${second}Z`), name, pattern), fraction);
     if (text !== undefined) return text;
     throw this.#unfit(name, `${iso}, whose year does not fit dateFormat ${JSON.stringify(dateFormat)}`);
+  }
+
+  /** Returns the Date whose parts in UTC a pattern must show, so that a reader with the same options gets this time. */
+  #clockOf(time: Date, name: string, { hasTime, hasZone }: DatePattern): Date {
+    if (this.#timeZone === undefined || !hasTime || hasZone) return time;
+    const local = ZoneOffsets.of(this.#timeZone)!.localOf(time.getTime());
+    if (!Number.isNaN(local)) return new Date(local);
+    throw this.#unfit(
+      name,
+      `${time.toISOString()}, whose hour occurs twice in ${this.#timeZone}, so it would be read as an earlier time; add the offset XXX to dateFormat`,
+    );
   }
 
   #unfit(name: string, value: string): FanfoldError {

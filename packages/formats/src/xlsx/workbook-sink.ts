@@ -142,7 +142,7 @@ export class WorkbookSink implements RecordSink {
       throw this.#beyond(`${columnsMax} columns. Select fewer fields, or write another format`);
     this.#places.set(name, this.#columns.length);
     const type = this.#spec.dates?.columns.find((column) => column.name === name)?.type;
-    return this.#columns.push(new WrittenColumn(name, type)) - 1;
+    return this.#columns.push(new WrittenColumn(name, type, this.#spec.dates?.timeZone)) - 1;
   }
 
   #beyond(limit: string): FanfoldError {

@@ -5,13 +5,15 @@ import {
   Decimal,
   FanfoldError,
   finerNanosOf,
+  isDayObject,
   isDecimalType,
   isExactTime,
+  ZoneOffsets,
 } from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";
 import { decimalValue, exactTimeText } from "../values/exact-values.js";
 import { jsonTextOf, scalarText, simpleTextOf } from "../values/json-text.js";
-import { msPerDay } from "../values/whole-days.js";
+import { isWholeDay, msPerDay } from "../values/whole-days.js";
 
 export type WrittenCell = string | number | boolean | Date | null;
 
@@ -32,6 +34,7 @@ export class WrittenColumn {
   /** The first number or time that was written as text. */
   inexact: string | undefined;
   readonly #type: DateColumn["type"];
+  readonly #zone: ZoneOffsets | undefined;
   #chars: number;
   /** The index of the finest of `timeFormats` that a value has needed. */
   #timeFormat = 0;
@@ -41,7 +44,8 @@ export class WrittenColumn {
   #hasLongIntegers = false;
   #hasFractions = false;
 
-  constructor(name: string, type: DateColumn["type"]) {
+  constructor(name: string, type: DateColumn["type"], timeZone: string | undefined) {
+    this.#zone = timeZone === undefined ? undefined : ZoneOffsets.of(timeZone);
     this.name = name;
     this.#type = type;
     this.#chars = name.length;
@@ -118,11 +122,18 @@ export class WrittenColumn {
   }
 
   #ofDate(date: Date): WrittenCell {
-    const ms = date.getTime();
-    if (!(ms >= timesMs.from && ms < timesMs.to) || finerNanosOf(date) > 0)
-      return this.#ofInexact(simpleTextOf(date)!.replace("T00:00:00.000Z", ""));
+    const isDay = isWholeDay(date) && (this.#type === undefined ? isDayObject(date) : this.#type === "date");
+    const zone = isDay ? undefined : this.#zone;
+    // A time in the repeat of an hour has no local time of its own, and becomes text too.
+    const ms = zone?.localOf(date.getTime()) ?? date.getTime();
+    if (!(ms >= timesMs.from && ms < timesMs.to) || finerNanosOf(date) > 0) {
+      const text = simpleTextOf(date)!;
+      return this.#ofInexact(zone === undefined ? text.replace("T00:00:00.000Z", "") : text);
+    }
     this.#hasTimes = true;
-    this.#timeFormat = Math.max(this.#timeFormat, ms % 1000 !== 0 ? 2 : ms % msPerDay !== 0 ? 1 : 0);
+    // Without its clock, a local midnight would be read as a day.
+    const needsClock = ms % msPerDay !== 0 || zone !== undefined;
+    this.#timeFormat = Math.max(this.#timeFormat, ms % 1000 !== 0 ? 2 : needsClock ? 1 : 0);
     // The caller may reuse its own.
     return new Date(ms);
   }

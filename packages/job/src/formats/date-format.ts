@@ -15,6 +15,7 @@ export interface DateOptions {
   /**
    * The zone of times that have no offset, such as `"Europe/Berlin"`. Default: UTC. A time that occurs twice or never has the offset from
    * before that change of the clocks, as in Temporal. It does not apply to days, or to the names of partition folders.
+   * Writers use it for the cells of a workbook, and for a `dateFormat` without an offset.
    */
   readonly timeZone?: string;
 }

@@ -10,7 +10,7 @@ import {
   msPerDay,
   quotedStart,
 } from "@fanfold/formats";
-import { guessCall, type InputRange, isDateObject, type XlsxOptions } from "@fanfold/job";
+import { dayAt, guessCall, type InputRange, isDateObject, isDayObject, type XlsxOptions } from "@fanfold/job";
 import { fieldOf } from "./cell-types.js";
 import { noted, repeated, textOf, warning } from "./notes.js";
 import {
@@ -29,7 +29,7 @@ export async function surveyXlsx(
   const { options, notes, hasRival } = await layoutOf(files[0]!, given);
   const call = { format: "xlsx", options, fields: [] } as const;
   const reader = readerOf(call);
-  const { dateFormat } = given as XlsxOptions;
+  const { dateFormat, timeZone } = given as XlsxOptions;
   const patternOf = (name: string): string | undefined =>
     typeof dateFormat === "string" ? dateFormat : new Map(Object.entries(dateFormat ?? {})).get(name);
   const tables: { readonly columns: ColumnNames; readonly tallies: readonly Tally[] }[] = [];
@@ -39,13 +39,13 @@ export async function surveyXlsx(
     const { columns, sheet } = await lookIntoFile(reader, file);
     const { names } = columns!;
     sheets.add(sheet!.name);
-    const tallies = new Map(names.map((name) => [name, new Tally(patternOf(name))]));
+    const tallies = new Map(names.map((name) => [name, new Tally(patternOf(name), timeZone !== undefined)]));
     for await (const { records } of fileRecords(reader).batches({ ranges: [file] })) {
       count += records.length;
       for (const record of records as readonly Record<string, unknown>[])
         for (const name of Object.keys(record)) {
           const value = record[name];
-          if (!tallies.has(name)) tallies.set(name, new Tally(patternOf(name)));
+          if (!tallies.has(name)) tallies.set(name, new Tally(patternOf(name), timeZone !== undefined));
           if (value !== undefined) tallies.get(name)!.add(value);
         }
     }
@@ -102,9 +102,12 @@ class Tally {
   /** Set once a text has matched the user's pattern. */
   dateFormat: string | undefined;
   readonly #pattern: string | undefined;
+  /** In a zone, a time at midnight is no day, because only times are shifted. */
+  readonly #isZoned: boolean;
 
-  constructor(pattern: string | undefined) {
+  constructor(pattern: string | undefined, isZoned: boolean) {
     this.#pattern = pattern;
+    this.#isZoned = isZoned;
   }
 
   add(value: unknown): void {
@@ -116,13 +119,14 @@ class Tally {
 
   #kindOf(value: unknown): Kind {
     if (typeof value === "number") return value === (value | 0) ? "int32" : "number";
-    if (isDateObject(value)) return value.getTime() % msPerDay === 0 ? "date" : "timestamp";
+    if (isDateObject(value))
+      return (this.#isZoned ? isDayObject(value) : value.valueOf() % msPerDay === 0) ? "date" : "timestamp";
     if (typeof value !== "string") return "boolean";
     if (isMissingCell(value)) return "mark";
     const time = this.#pattern === undefined ? undefined : DatePattern.of(this.#pattern).read(value.trim());
     if (time === undefined || Number.isNaN(time)) return isNumberCell(value) ? "digits" : "text";
     this.dateFormat = this.#pattern;
-    return this.#kindOf(new Date(time));
+    return this.#kindOf(DatePattern.of(this.#pattern!).hasTime ? new Date(time) : dayAt(time));
   }
 }
 
