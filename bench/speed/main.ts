@@ -14,6 +14,7 @@ import { measureDelta } from "./delta.js";
 import { measureEveryday } from "./everyday.js";
 import { measureIceberg } from "./iceberg.js";
 import { measureIncremental } from "./incremental.js";
+import { measureInstants } from "./instants.js";
 import { measureKafka } from "./kafka.js";
 import { kernelTable, measureKernels } from "./kernels/measure-kernels.js";
 import { measureLarge } from "./large/measure-large.js";
@@ -107,6 +108,8 @@ async function bench(options: BenchOptions): Promise<number> {
       return printed(await measureSmallLoads(options, progress));
     case "keys":
       return printed(await measureManyKeys(options.dir));
+    case "instants":
+      return printed(await measureInstants(options, progress));
     case "kernels":
       return kernels(options);
     case "switches":

@@ -59,6 +59,7 @@ export type Verb =
   | "iceberg"
   | "small-loads"
   | "keys"
+  | "instants"
   | "kernels"
   | "switches"
   | "savings"
@@ -107,6 +108,7 @@ export const verbs: readonly Verb[] = [
   "iceberg",
   "small-loads",
   "keys",
+  "instants",
   "kernels",
   "switches",
   "savings",
@@ -149,6 +151,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   loading           a run without new files, and merges into a Delta table against deltalake and Delta Spark; needs deltalake
   small-loads       many small loads into a Delta table with compact and vacuum: its files, and the CPU time of a run
   keys              more than 2^24 different keys in one partition: spilled, and right
+  instants          reading and grouping times as Temporal.Instants, beside Dates; takes --rows (10000000)
   kernels           each kernel's work, with it and without, by CPU time
   switches          what each name of FANFOLD_OFF saves on the work that it is for; needs duckdb and tpchgen-cli
   savings           what the names of FANFOLD_OFF that --only chooses save in whole suites; needs the same

@@ -7,7 +7,7 @@ export default definePipeline({
   inputs: { lineitem },
   plan: ({ lineitem }) => ({
     answer: lineitem
-      .filter((row) => row.l_shipdate <= "1998-09-02")
+      .filter((row) => row.l_shipdate <= new Date("1998-09-02"))
       .groupBy(["l_returnflag", "l_linestatus"], {
         sum_qty: sum("l_quantity"),
         sum_base_price: sum("l_extendedprice"),

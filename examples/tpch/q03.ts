@@ -8,10 +8,10 @@ export default definePipeline({
   plan({ customer, orders, lineitem }) {
     const builders = customer.filter((row) => row.c_mktsegment === "BUILDING");
     const placed = orders
-      .filter((row) => row.o_orderdate < "1995-03-15")
+      .filter((row) => row.o_orderdate < new Date("1995-03-15"))
       .joinOn(builders, { o_custkey: "c_custkey" }, "semi");
     const answer = lineitem
-      .filter((row) => row.l_shipdate > "1995-03-15")
+      .filter((row) => row.l_shipdate > new Date("1995-03-15"))
       .joinOn(placed, { l_orderkey: "o_orderkey" })
       .groupBy(["l_orderkey", "o_orderdate", "o_shippriority"], { revenue: sum(netPrice) })
       .orderBy(["-revenue", "o_orderdate"])

@@ -1,6 +1,6 @@
 /** Local supplier volume: revenue in each nation of Asia where customer and supplier are both of that nation. */
 import { definePipeline, sum } from "fanfold";
-import { customer, lineitem, nation, netPrice, orders, region, supplier, yearOf } from "./tables.js";
+import { customer, lineitem, nation, netPrice, orders, region, supplier } from "./tables.js";
 
 export default definePipeline({
   name: "tpch-q05",
@@ -9,7 +9,7 @@ export default definePipeline({
     const asia = region.filter((row) => row.r_name === "ASIA");
     const nations = nation.joinOn(asia.broadcast(), { n_regionkey: "r_regionkey" });
     const answer = orders
-      .filter((row) => yearOf(row.o_orderdate) === 1994)
+      .filter((row) => row.o_orderdate.getUTCFullYear() === 1994)
       .joinOn(customer, { o_custkey: "c_custkey" })
       .joinOn(nations.broadcast(), { c_nationkey: "n_nationkey" })
       .joinOn(lineitem, { o_orderkey: "l_orderkey" })

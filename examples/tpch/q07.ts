@@ -1,6 +1,6 @@
 /** Volume shipping: the value of goods shipped between France and Germany, by direction and year. */
 import { definePipeline, sum } from "fanfold";
-import { customer, lineitem, nation, netPrice, orders, supplier, yearOf } from "./tables.js";
+import { customer, lineitem, nation, netPrice, orders, supplier } from "./tables.js";
 
 export default definePipeline({
   name: "tpch-q07",
@@ -10,7 +10,7 @@ export default definePipeline({
     const from = nations.map((row) => ({ s_nationkey: row.n_nationkey, supp_nation: row.n_name }));
     const to = nations.map((row) => ({ c_nationkey: row.n_nationkey, cust_nation: row.n_name }));
     const answer = lineitem
-      .withFields({ l_year: (row) => yearOf(row.l_shipdate) })
+      .withFields({ l_year: (row) => row.l_shipdate.getUTCFullYear() })
       .filter((row) => row.l_year === 1995 || row.l_year === 1996)
       .joinOn(supplier.joinOn(from.broadcast(), "s_nationkey"), { l_suppkey: "s_suppkey" })
       .joinOn(orders, { l_orderkey: "o_orderkey" })

@@ -1,6 +1,6 @@
 /** National market share: Brazil's share of the American market for one type of part, by year. */
 import { definePipeline, sum } from "fanfold";
-import { customer, lineitem, nation, netPrice, orders, part, region, supplier, yearOf } from "./tables.js";
+import { customer, lineitem, nation, netPrice, orders, part, region, supplier } from "./tables.js";
 
 export default definePipeline({
   name: "tpch-q08",
@@ -13,7 +13,7 @@ export default definePipeline({
     const answer = lineitem
       .joinOn(parts.broadcast(), { l_partkey: "p_partkey" }, "semi")
       .joinOn(orders, { l_orderkey: "o_orderkey" })
-      .withFields({ o_year: (row) => yearOf(row.o_orderdate) })
+      .withFields({ o_year: (row) => row.o_orderdate.getUTCFullYear() })
       .filter((row) => row.o_year === 1995 || row.o_year === 1996)
       .joinOn(buyers, { o_custkey: "c_custkey" }, "semi")
       .joinOn(supplier, { l_suppkey: "s_suppkey" })

@@ -1,6 +1,6 @@
 /** Product type profit: the profit on green parts, by the supplier's nation and by year. */
 import { definePipeline, sum } from "fanfold";
-import { lineitem, nation, netPrice, orders, part, partsupp, supplier, yearOf } from "./tables.js";
+import { lineitem, nation, netPrice, orders, part, partsupp, supplier } from "./tables.js";
 
 export default definePipeline({
   name: "tpch-q09",
@@ -13,7 +13,7 @@ export default definePipeline({
       .joinOn(supplier, { l_suppkey: "s_suppkey" })
       .joinOn(nation.broadcast(), { s_nationkey: "n_nationkey" })
       .joinOn(orders, { l_orderkey: "o_orderkey" })
-      .withFields({ nation: (row) => row.n_name, o_year: (row) => yearOf(row.o_orderdate) })
+      .withFields({ nation: (row) => row.n_name, o_year: (row) => row.o_orderdate.getUTCFullYear() })
       .groupBy(["nation", "o_year"], {
         sum_profit: sum((row) => netPrice(row) - row.ps_supplycost * row.l_quantity),
       })

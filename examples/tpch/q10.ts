@@ -6,7 +6,9 @@ export default definePipeline({
   name: "tpch-q10",
   inputs: { customer, orders, lineitem, nation },
   plan({ customer, orders, lineitem, nation }) {
-    const quarter = orders.filter((row) => row.o_orderdate >= "1993-10-01" && row.o_orderdate < "1994-01-01");
+    const quarter = orders.filter(
+      (row) => row.o_orderdate >= new Date("1993-10-01") && row.o_orderdate < new Date("1994-01-01"),
+    );
     const answer = lineitem
       .filter((row) => row.l_returnflag === "R")
       .joinOn(quarter, { l_orderkey: "o_orderkey" })

@@ -7,7 +7,7 @@ export default definePipeline({
   inputs: { lineitem, part },
   plan: ({ lineitem, part }) => ({
     answer: lineitem
-      .filter((row) => row.l_shipdate.startsWith("1995-09"))
+      .filter((row) => row.l_shipdate >= new Date("1995-09-01") && row.l_shipdate < new Date("1995-10-01"))
       .joinOn(part, { l_partkey: "p_partkey" })
       .groupBy([], {
         promoted: sum((row) => (row.p_type.startsWith("PROMO") ? netPrice(row) : 0)),

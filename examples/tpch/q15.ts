@@ -7,7 +7,7 @@ export default definePipeline({
   inputs: { lineitem, supplier },
   plan({ lineitem, supplier }) {
     const revenues = lineitem
-      .filter((row) => row.l_shipdate >= "1996-01-01" && row.l_shipdate < "1996-04-01")
+      .filter((row) => row.l_shipdate >= new Date("1996-01-01") && row.l_shipdate < new Date("1996-04-01"))
       .groupBy("l_suppkey", { total_revenue: sum(netPrice) });
     const highest = revenues.total("highest", max("total_revenue"));
     const best = revenues.filter((row, { highest }) => row.total_revenue === highest, { highest });

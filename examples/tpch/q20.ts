@@ -1,6 +1,6 @@
 /** Potential part promotion: suppliers in Canada who hold more of a forest part than half of what they shipped in a year. */
 import { definePipeline, sum } from "fanfold";
-import { lineitem, nation, part, partsupp, supplier, yearOf } from "./tables.js";
+import { lineitem, nation, part, partsupp, supplier } from "./tables.js";
 
 export default definePipeline({
   name: "tpch-q20",
@@ -9,7 +9,7 @@ export default definePipeline({
     const canada = nation.filter((row) => row.n_name === "CANADA");
     const forest = part.filter((row) => row.p_name.startsWith("forest"));
     const excess = lineitem
-      .filter((row) => yearOf(row.l_shipdate) === 1994)
+      .filter((row) => row.l_shipdate.getUTCFullYear() === 1994)
       .joinOn(forest.broadcast(), { l_partkey: "p_partkey" }, "semi")
       .groupBy(["l_partkey", "l_suppkey"], { shipped: sum("l_quantity") })
       .joinOn(partsupp, { l_partkey: "ps_partkey", l_suppkey: "ps_suppkey" })

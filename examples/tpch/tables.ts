@@ -1,4 +1,4 @@
-/** The columns of the TPC-H tables that the queries use. Dates are read as texts such as `1995-03-15`, which compare as the days do. */
+/** The columns of the TPC-H tables that the queries use. */
 import { parquet } from "fanfold";
 
 export const lineitem = parquet({
@@ -12,9 +12,9 @@ export const lineitem = parquet({
     l_tax: "number",
     l_returnflag: "string",
     l_linestatus: "string",
-    l_shipdate: "string",
-    l_commitdate: "string",
-    l_receiptdate: "string",
+    l_shipdate: "date",
+    l_commitdate: "date",
+    l_receiptdate: "date",
     l_shipinstruct: "string",
     l_shipmode: "string",
   },
@@ -26,7 +26,7 @@ export const orders = parquet({
     o_custkey: "number",
     o_orderstatus: "string",
     o_totalprice: "number",
-    o_orderdate: "string",
+    o_orderdate: "date",
     o_orderpriority: "string",
     o_shippriority: "int32",
     o_comment: "string",
@@ -81,5 +81,3 @@ export const region = parquet({ fields: { r_regionkey: "number", r_name: "string
 /** The price of a line item after its discount. */
 export const netPrice = (item: { l_extendedprice: number; l_discount: number }): number =>
   item.l_extendedprice * (1 - item.l_discount);
-
-export const yearOf = (date: string): number => Number(date.slice(0, 4));

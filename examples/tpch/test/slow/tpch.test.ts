@@ -41,7 +41,11 @@ const closeTo = (row: Row): Row =>
   Object.fromEntries(
     Object.entries(row).map(([name, value]) => [
       name,
-      typeof value === "number" ? expect.closeTo(value, 5) : value,
+      name.endsWith("date")
+        ? new Date(value as string)
+        : typeof value === "number"
+          ? expect.closeTo(value, 5)
+          : value,
     ]),
   );
 
