@@ -26,6 +26,7 @@ const works: Readonly<Record<Switch, readonly Work[]>> = {
   "hash-reduce": ["zipf words-kernel", "own summed"],
   "undecoded-pairs": ["sort sort-fixed"],
   "column-loops": ["tpch q01"],
+  "compared-times": ["tpch q04", "tpch q06"],
   "decoded-columns": ["etl q07"],
   "direct-encoding": ["h2o q15"],
   "dictionary-memo": ["h2o q02", "tpch q01"],

@@ -65,6 +65,7 @@ export const aims: Readonly<Partial<Record<Switch, Aim>>> = {
     optionalShare: 0,
   },
   "column-loops": { steps: [modify, filter(2)], only: /^"(?:date|timestamp)/, writer: "jsonLines" },
+  "compared-times": { steps: filters, formats: ["parquet", "csv"], only: /^"(?:date|timestamp)\??"/ },
   "split-distinct": { steps: [groupBy(0, "countDistinct")], job: {} },
   "keep-partitions": { steps: [regroup] },
   "reduce-in-join": { steps: [reduce(true)] },

@@ -54,8 +54,7 @@ describe.skipIf(!hasPython(["duckdb"], "dictionary columns"))("a pipeline on dic
         await fanfold(words, { env: { FANFOLD_OFF: kernels === "off" ? "kernels,generated-code" : "" } }),
       ).toMatchObject({
         exitCode: 0,
-        // The function of `moved` modifies its days, so they lose their type.
-        stderr: expect.stringMatching(/^warning: The days in "day" are written as times.*\n$/),
+        stderr: "",
       });
     }
     for (const [name, [columns, sql]] of Object.entries(answers)) {

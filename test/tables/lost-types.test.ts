@@ -42,6 +42,7 @@ const pipelineOf = (plan: Plan): AnyPipeline =>
 const stepsOf = (plan: Plan) => stepsOfPipeline(pipelineOf(plan), {});
 const isOpen = (row: Sale): boolean => row.shop !== "";
 const passed = (rows: Rows<Sale>): Rows<Sale> => rows.filter((row) => isOpen(row));
+const copied = (rows: Rows<Sale>): Rows<Sale> => rows.map((row) => structuredClone(row));
 
 async function written(writer: Writer["writer"], rows: Iterable<unknown>): Promise<string> {
   const sinks = createSinkFactory();
@@ -81,6 +82,15 @@ it.each<[string, Plan]>([
           rows.keyBy((row) => [row.shop, row.fine]),
         ),
   ],
+  ["a spread", (rows) => rows.map((row) => ({ ...row, n: 1 })).orderBy(["shop", "price"])],
+  [
+    "a union",
+    (rows) =>
+      rows
+        .select("price")
+        .union(rows.map(({ shop }) => ({ shop })))
+        .orderBy("price"),
+  ],
 ])("refuses a decimal that is misused through %s", (_, plan) => {
   expect(() => stepsOf(plan)).toThrow(/decimal/);
 });
@@ -101,10 +111,10 @@ it.each<[RegExp, Plan]>([
   ],
   [
     /duration/,
-    (rows) => passed(rows).joinAsOf(rows.select("at"), { on: "at", tolerance: "5s" }).select("shop"),
+    (rows) => copied(rows).joinAsOf(rows.select("at"), { on: "at", tolerance: "5s" }).select("shop"),
   ],
-  [/stores "at" as an integer/, (rows) => rows.map((row) => ({ ...row, n: 1 }))],
-  [/stores "price" as text/, (rows) => passed(rows).select("price").write(parquet())],
+  [/stores "at" as an integer/, (rows) => copied(rows).select("at")],
+  [/stores "price" as text/, (rows) => copied(rows).select("price").write(parquet())],
 ])("warns %s if the type is lost", (warning, plan) => {
   expect(stepsOf(plan).warnings.map(({ text }) => text)).toEqual([expect.stringMatching(warning)]);
 });
@@ -128,12 +138,7 @@ it.each<Plan>([
       "n",
       maxBy((row) => [row.at, row.price]),
     ),
-  (rows) =>
-    rows
-      .map((row) => {
-        return { shop: row.shop, price: row.price };
-      })
-      .orderBy(["shop", "price"]),
+  (rows) => passed(rows).orderBy(["shop", "price"]),
   (rows) => rows.keyBy("shop").groups("g", () => [], { order: ({ at, price }) => [at, price] }),
   (rows) => rows.keyBy("shop", "price").groups("g", () => [], { order: (value) => value }),
   (rows) =>
@@ -149,13 +154,13 @@ it.each<Plan>([
   (rows) =>
     rows
       .select("price")
-      .union(rows.map(({ shop }) => ({ shop })))
+      .union(rows.flatMap(({ shop }) => [{ shop }]))
       .orderBy("price"),
   (rows) =>
     rows
       .select("shop", "price")
       .joinOn(
-        rows.map(({ shop }) => ({ shop })),
+        rows.flatMap(({ shop }) => [{ shop }]),
         "shop",
         "full",
       )
@@ -193,7 +198,9 @@ it.each<Plan>([
   (rows) => rows.flatMap((row) => [row.shop]).write(parquet()),
   (rows) => passed(rows).write(parquet({ fields })),
   (rows) => passed(rows).write(csv({ fields })),
-  (rows) => passed(rows).select("price"),
+  (rows) => passed(rows).write(parquet()),
+  (rows) => rows.map((row) => ({ ...row, n: 1 })),
+  (rows) => passed(rows).joinAsOf(rows.select("at"), { on: "at", tolerance: "5s" }),
   (rows) => rows.joinAsOf(rows.select("at"), { on: "at", tolerance: "5s" }),
 ])("does not warn if nothing is lost (%#)", (plan) => {
   expect(stepsOf(plan).warnings.map(({ text }) => text)).toEqual([]);

@@ -106,9 +106,13 @@ export const causes: Partial<Record<WarningCode, Cause>> = {
     ...either('from("$/a.csv").filter((row) => row.day >= …)', '"2025-03-05"', 'new Date("2025-03-05")'),
   },
   LOCAL_TIME: {
-    files: days,
+    only: "script",
     zone: "America/Denver",
-    ...either('from("$/a.csv").map((row) => row.day.…())', "getDay", "getUTCDay"),
+    ...either(
+      'from([1]).map((n) => ({ n, at: new (…)(n) })).union(from([{ n: 2, at: new Date(2) }])).orderBy("n")',
+      "class extends Date { getTimezoneOffset() { return 0; } }",
+      "Date",
+    ),
   },
   ARGUMENT_MISREAD: either("from([5, 6]).filter(…)", "(n, index) => index > 0", "(n) => n > 5"),
   OUTER_STATE: {

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import * as fanfold from "../../packages/fanfold/dist/index.js";
 import { tempFolder } from "../harness/fanfold-process.js";
 import { breadthIf } from "../tags.js";
@@ -49,14 +49,9 @@ const traps = [
     '.map((row) => ({ ...row, one: 1 })).filter((row) => row.Age > 1 && row.day >= new Date("2024-03-01"))',
   ],
   [
-    "LOCAL_TIME",
-    ".withFields({ weekday: ({ day }) => day.getDay() })",
-    ".withFields({ weekday: ({ day }) => day.getUTCDay() })",
-  ],
-  [
-    "LOCAL_TIME",
-    '.map(({ day }) => day.toLocaleDateString("en", { month: "long" }))',
-    '.map(({ day }) => day.toLocaleDateString("en", { month: "long", timeZone: "UTC" }))',
+    "DATE_AS_TEXT",
+    '.filter(({ day }) => day === "2024-03-04")',
+    '.filter(({ day }) => day == "2024-03-04" && day.getDay())',
   ],
   [
     "FIELD_MISSING",
@@ -80,11 +75,9 @@ const traps = [
 
 let cluster: fanfold.LocalCluster;
 beforeAll(async () => {
-  vi.stubEnv("TZ", "America/Lima");
   cluster = await fanfold.LocalCluster.start({ workers: 1 });
 });
 afterAll(async () => {
-  vi.unstubAllEnvs();
   await cluster.close();
 });
 
@@ -178,4 +171,19 @@ it("follows the types through a sum and an async step", async () => {
   expect(await codesOf(labelled.filter(({ age }: Record<string, number>) => age! > 1))).toEqual([
     "FIELD_MISSING",
   ]);
+});
+
+it.each<[string[], (row: { day: Temporal.PlainDate; end: Temporal.PlainDate }) => boolean]>([
+  [["OBJECTS_COMPARED"], ({ day, end }) => day === end],
+  [["OBJECTS_COMPARED"], ({ day }) => day !== Temporal.PlainDate.from("2024-03-04")],
+  [["DATE_AS_TEXT"], ({ day }) => day === ("2024-03-04" as unknown)],
+  [[], ({ day, end }) => day.equals("2024-03-04") || day === end],
+  [[], ({ day, end }) => day === end || Temporal.PlainDate.compare(day, end) < 0],
+])("gives %j for Temporal values in %s", async (codes, test) => {
+  const path = join(tempFolder(), "days.csv");
+  writeFileSync(path, "day,end\n2024-03-04,2024-03-04\n");
+  const rows = fanfold.from(path, fanfold.csv({ fields: { day: "plain_date", end: "plain_date" } }));
+  const saved = await rows.filter(test).save(join(tempFolder(), "out.jsonl"), { onWarning() {} });
+  expect(saved.warningCodes).toEqual(codes);
+  for (const text of saved.warnings) expect(text).toContain("equals(");
 });

@@ -27,6 +27,7 @@ export const switches = [
   "hash-reduce",
   "undecoded-pairs",
   "column-loops",
+  "compared-times",
   "decoded-columns",
   "direct-encoding",
   "dictionary-memo",

@@ -49,7 +49,7 @@ export const doubtCodes: Readonly<Record<DoubtCode, Explanation>> = {
   ],
   NUMBER_AMBIGUOUS: [
     "A cell such as `1.500`, `1.10` or `007` may be another number, or no number.",
-    'Give the option `decimal`, or declare the field as `"string"`.',
+    'Give the option `decimal`, or declare the field as `"string"`. For a Temporal value, use `equals()`.',
   ],
   DATE_AMBIGUOUS: [
     "The order of day and month, the century, the calendar or the time zone of a date is unclear.",
@@ -88,15 +88,15 @@ export const doubtCodes: Readonly<Record<DoubtCode, Explanation>> = {
     'Compare it with `new Date("2024-02-01")`, or declare the field as `"string"`.',
   ],
   OBJECTS_COMPARED: [
-    "A function compares a `Date`, a `Decimal` or a list with `===`, which is false even if the values are equal.",
-    "Compare `a.getTime()` with `b.getTime()`, or use `a.equals(b)` for decimals.",
+    "A function compares a `Date`, a Temporal value, a `Decimal` or a list with `===`, which is false even if the values are equal.",
+    "Compare `a.getTime()` with `b.getTime()`, or use `a.equals(b)` for Temporal values and decimals.",
   ],
   ORDER_LOST: [
     "`first`, `last`, `limit` or `distinctOn` chooses among rows whose order an earlier step has lost, and which differ in a field that is used.",
     "Put `orderBy` just before it, or choose by a field with `maxBy` or the option `order`.",
   ],
   LOCAL_TIME: [
-    "A function uses the time zone of its machine where that can change the result. Days are midnight UTC, so west of UTC `getDay()` gives the day before.",
+    "A result may depend on the time zone of a machine: a step has stored a subclass of `Date` as a plain one, or tasks run in another zone than the job was submitted in.",
     "Use `getUTCDay()` and the like, or set `TZ` on all machines.",
   ],
   ARGUMENT_MISREAD: [
@@ -148,7 +148,7 @@ export const doubtCodes: Readonly<Record<DoubtCode, Explanation>> = {
     "Correct it, or leave it out.",
   ],
   TYPE_LOST: [
-    "A day, an exact time or a decimal is written as another type, because the plan cannot follow it through a function.",
+    "A time that is a bigint, or a decimal that is a text, is written as another type, because the plan cannot follow it through a function.",
     "Declare it in the writer's option `types`, or in `fields` for CSV and JSON.",
   ],
   SCHEMAS_DIFFER: [

@@ -1,112 +1,110 @@
 /**
- * Infers the column types of a step's rows, for writers. It knows the types of counts, and those that a
- * reader declares unless a step may have changed them. The types are stored in files, so they must be the
- * same if the analysis of functions is switched off.
+ * Finds the column types of a step's rows. A declared type stays until a step replaces its field. The types are stored in
+ * files, so they must be the same if the analysis of functions is switched off.
  */
 
-import { type ColumnSpec, declaredColumnsOf } from "@fanfold/job";
-import { cannot } from "./effects/effects.js";
-import type { ColumnTypes, FieldType, TypeEntries, TypeEntry } from "./field-types.js";
+import { type ColumnSpec, declaredColumnsOf, leavesOf } from "@fanfold/job";
+import type { ColumnTypes, FieldType, TypeEntries } from "./field-types.js";
 import type { PipelineSteps, Step } from "./pipeline-steps.js";
-import { fieldsNamedIn, mayAddFields, objectReturnedBy } from "./source/function-fields.js";
-import { hasSimpleSource } from "./source/simple-source.js";
-import { functionsOf, kindOf } from "./steps/known-steps.js";
-import { unwrapped } from "./user-function.js";
+import { fieldsNamedIn, objectReturnedBy } from "./source/function-fields.js";
+import { kindOf, shapingFunctionsOf } from "./steps/known-steps.js";
+import { type UserFunction, unwrapped } from "./user-function.js";
+
+type Plan = Pick<PipelineSteps, "steps" | "sources" | "code">;
 
 /**
- * How much is assumed about the user's functions. Each level assumes at least as much as the one before it.
+ * Which types are wanted, beside those that writers get.
  *
- * - `written`: the types that writers get. They decide the bytes of outputs, so a change alters the columns that existing tables get.
- * - `certain`: also fields that a `map` with a block copies.
- * - `proved`: also `...row`, the rows of functions that cannot change them, and the fields of databases. Nothing is assumed yet.
- * - `kept`: no function changes its row, and `...row` copies it.
- * - `named`: also, a field that comes out of any step has the type that it went in with.
+ * - `databases`: also those that a database source declares. Writers infer their columns from the values.
+ * - `named`: a guess for warnings. A field that comes out of any function has the type that it went in with.
  */
-export type Certainty = "written" | "certain" | "proved" | "kept" | "named";
+export type MoreTypes = "databases" | "named";
 
 const found = new WeakMap<PipelineSteps, readonly ColumnTypes[]>();
 
-/** Returns the fields whose types are known. Any of them may be missing from a row. */
+/**
+ * Returns the fields whose types are known. Any of them may be missing from a row, and one whose `minimum` is `assumed` may
+ * have other values.
+ */
 export function columnsOfStep(pipeline: PipelineSteps, id: number): readonly ColumnSpec[] {
-  const all = found.getOrInsertComputed(pipeline, () => typesOfAll(pipeline, "written"));
+  const all = found.getOrInsertComputed(pipeline, () => typesOfAll(pipeline));
   return [...all[id]!].map(([name, type]) => ({ name, ...type, isOptional: true }));
 }
 
 /** Returns the types of the fields of each step. */
-export function typesOfAll(
-  pipeline: Pick<PipelineSteps, "steps" | "sources" | "code">,
-  certainty: Certainty,
-): readonly ColumnTypes[] {
+export function typesOfAll(pipeline: Plan, more?: MoreTypes): readonly ColumnTypes[] {
   const all: ColumnTypes[] = [];
-  const trustsFunctions = certainty === "kept" || certainty === "named";
   for (const step of pipeline.steps) {
     const kind = kindOf(step);
-    const keepsTypes =
-      trustsFunctions ||
-      (certainty === "proved" && cannot(step.effects, "modifies", "modifiesParts", "keeps"));
+    const functions = more === "named" ? [] : shapingFunctionsOf(step).flatMap(unwrapped);
     const given = kind
       .inputs(step)
-      .map((input) => (keepsTypes ? all[input]! : unchangedBy(step, all[input]!, pipeline)));
+      .map((input) => functions.reduce((types, f) => typesAfter(f, types, pipeline), all[input]!));
     const inputs = kind.inputs(step).map((input) => pipeline.steps[input]!);
     const place = { schema: step.schema, inputs, sources: pipeline.sources };
-    const entries = [
-      ...new Map(assumedTypes(step, given, certainty, pipeline) ?? kind.types?.(step, given, place)),
-    ];
-    all.push(new Map(entries.flatMap(([name, type]) => (type === undefined ? [] : [[name, type] as const]))));
+    const further =
+      more && (more === "named" ? namedTypes(step, given, pipeline) : sourceTypes(step, pipeline));
+    all.push(knownAmong(further ?? kind.types?.(step, given, place) ?? []));
   }
   return all;
 }
 
-function assumedTypes(
-  step: Step,
-  given: readonly ColumnTypes[],
-  certainty: Certainty,
-  { code, sources }: Pick<PipelineSteps, "code" | "sources">,
-): TypeEntries | undefined {
-  if (certainty === "written") return undefined;
+function knownAmong(entries: TypeEntries): ColumnTypes {
+  return new Map([...new Map(entries)].flatMap(([name, type]) => (type ? [[name, type] as const] : [])));
+}
+
+function sourceTypes(step: Step, { sources }: Plan): TypeEntries | undefined {
   const reader = step.type === "input" && !step.withPath ? sources[step.source]!.reader : undefined;
-  if (certainty === "proved" && reader?.kind === "source")
-    return declaredColumnsOf(reader).map(({ name, isOptional: _, ...type }) => [
-      name,
-      type.type === "any" && type.nested === undefined ? undefined : type,
-    ]);
-  const returned = step.type === "map" ? objectReturnedBy(step.run) : undefined;
+  if (reader?.kind !== "source") return undefined;
+  return declaredColumnsOf(reader).map(({ name, isOptional: _, ...type }) => [
+    name,
+    type.type === "any" && type.nested === undefined ? undefined : type,
+  ]);
+}
+
+function namedTypes(step: Step, given: readonly ColumnTypes[], { code }: Plan): TypeEntries | undefined {
   const all = given.flatMap((types) => [...types]);
-  if (returned === undefined)
-    return certainty === "named" && (step.type === "map" || kindOf(step).types === undefined)
-      ? all
-      : undefined;
-  const { fields, hasOthers, spreadsRow, isComplete } = returned;
-  if (hasOthers && certainty === "certain") return [];
-  // The spread may come before or after a field of the same name, so such a field has no type.
-  if (hasOthers && certainty === "proved")
-    return spreadsRow && isComplete ? all.filter(([name]) => !fields.has(name)) : [];
-  const others = spreadsRow || (hasOthers && certainty === "named") ? all : [];
-  const traced =
-    certainty === "named" && all.length > 0 ? code.usesOf(functionsOf(step)[0]!)?.result : undefined;
+  if (step.type !== "map") return kindOf(step).types === undefined ? all : undefined;
+  const returned = all.length > 0 ? objectReturnedBy(step.run) : undefined;
+  if (returned === undefined) return all;
+  const traced = code.usesOf(step.run)?.result;
   return [
-    ...others,
-    ...[...fields].map(
-      ([name, field = traced?.fields.get(name)]): TypeEntry => [
-        name,
-        field === undefined ? undefined : given[0]!.get(field),
-      ],
+    ...(returned.hasOthers ? all : []),
+    ...[...returned.fields].map(
+      ([name, field = traced?.fields.get(name)]) =>
+        [name, field === undefined ? undefined : given[0]!.get(field)] as const,
     ),
   ];
 }
 
 /**
- * Returns the field types that the step's functions cannot have changed. A function may assign to a field. It
- * may also modify a `Date`, an array or an object in place, without assigning to its field.
+ * Returns the types of a row that a function has seen. It may assign to a field, or modify a day, an array or an object in place.
+ * If its source shows that, the field counts as replaced. If unknown code could do it, the type is only assumed.
  */
-function unchangedBy(step: Step, types: ColumnTypes, { code }: Pick<PipelineSteps, "code">): ColumnTypes {
-  if (kindOf(step).dropsChanges) return types;
-  const functions = types.size === 0 ? [] : functionsOf(step).flatMap(unwrapped);
-  if (functions.some(mayAddFields)) return new Map();
-  const exposed = functions
-    .filter((f) => !hasSimpleSource(f) || code.effectsOf(f, "all").modifiesParts !== "cannot")
-    .flatMap((f) => [...fieldsNamedIn(f)!]);
-  const isFragile = ({ type, elements, nested }: FieldType): boolean =>
-    type === "date" || (elements ?? nested) !== undefined;
-  return new Map([...types].filter(([name, type]) => !isFragile(type) || !exposed.includes(name)));
+function typesAfter(f: UserFunction, types: ColumnTypes, { code }: Plan): ColumnTypes {
+  const named = types.size === 0 ? new Set<string>() : fieldsNamedIn(f);
+  if (named !== undefined && ![...types].some(([name, type]) => named.has(name) && isModifiable(type)))
+    return types;
+  const { modifies, modifiesParts } = code.effectsOf(f, "all");
+  if (modifies === "cannot" && modifiesParts === "cannot") return types;
+  const row = named === undefined && modifies === "does" ? code.usesOf(f)?.row : undefined;
+  // A field with a computed name may be any.
+  if (named === undefined && modifies === "does" && row?.isComplete !== true) return new Map();
+  return knownAmong(
+    [...types].map(([name, type]) => {
+      const isExposed = isModifiable(type) && modifiesParts !== "cannot" && named?.has(name) !== false;
+      if (row?.fields.has(name) || (isExposed && modifiesParts === "does")) return [name, undefined];
+      return [name, isExposed || named === undefined ? assumed(type) : type];
+    }),
+  );
+}
+
+function isModifiable({ type, isTemporal, elements, nested }: FieldType): boolean {
+  return (type === "date" && !isTemporal) || (elements ?? nested) !== undefined;
+}
+
+/** A writer could not notice a double in a column of `float32`, because it rounds those. */
+function assumed(type: FieldType): FieldType | undefined {
+  const leaves = leavesOf({ ...type, name: "", isOptional: true });
+  return leaves.some((leaf) => leaf.type === "float32") ? undefined : { ...type, minimum: "assumed" };
 }

@@ -7,12 +7,14 @@ import {
   digitsOf,
   isComposition,
   isDecimalType,
-  isExactTime,
   partsOf,
 } from "@fanfold/job";
 import type { Schema } from "./schema.js";
 
-export type FieldType = Pick<ColumnSpec, "type" | "elements" | "nested" | "isDecimal" | "minimum">;
+export type FieldType = Pick<
+  ColumnSpec,
+  "type" | "elements" | "nested" | "isDecimal" | "isTemporal" | "minimum"
+>;
 export type ColumnTypes = ReadonlyMap<string, FieldType>;
 export type TypeEntry = readonly [name: string, type: FieldType | undefined];
 /** A later entry replaces an earlier one with the same name. */
@@ -43,13 +45,10 @@ export function joinedTypes([left, right]: readonly ColumnTypes[], keys: readonl
  * that are known to lack a field are ignored for that field.
  */
 export function commonTypes(inputs: readonly ColumnTypes[], sides: readonly Side[]): TypeEntries {
-  // The fields of an object literal count only for exact times, which would otherwise be written as integers.
-  // Other types would change the columns of outputs that released jobs write.
-  const isTime = (name: string): boolean => inputs.some((types) => isExactTime(types.get(name)?.type ?? ""));
   const lacks = ({ schema, mayHaveMoreFields, listed }: Side, name: string): boolean =>
     listed === undefined
       ? schema?.has(name) === false && mayHaveMoreFields !== true
-      : listed.isComplete && !listed.names.includes(name) && isTime(name);
+      : listed.isComplete && !listed.names.includes(name);
   const names = new Set(inputs.flatMap((types) => [...types.keys()]));
   return [...names].map((name): TypeEntry => {
     const own = inputs.flatMap((types, n) =>
@@ -66,12 +65,23 @@ export function commonTypes(inputs: readonly ColumnTypes[], sides: readonly Side
 function holdingBoth(a: FieldType | undefined, b: FieldType | undefined): FieldType | undefined {
   if (a === undefined || b === undefined || a.elements?.areOptional !== b.elements?.areOptional)
     return undefined;
-  if (JSON.stringify(a.nested) !== JSON.stringify(b.nested) || a.isDecimal !== b.isDecimal) return undefined;
-  if (a.type === b.type && a.minimum !== b.minimum) return { ...a, minimum: "sampled" };
-  if (!isDecimalType(a.type) || !isDecimalType(b.type)) return a.type === b.type ? a : undefined;
+  if (JSON.stringify(a.nested) !== JSON.stringify(b.nested)) return undefined;
+  if (a.isDecimal !== b.isDecimal || a.isTemporal !== b.isTemporal) return undefined;
+  const wider = a.type === b.type ? a : widerDecimal(a, b);
+  if (wider === undefined || a.minimum === b.minimum) return wider;
+  return { ...wider, minimum: isAssumed(a) || isAssumed(b) ? "assumed" : "sampled" };
+}
+
+function widerDecimal(a: FieldType, b: FieldType): FieldType | undefined {
+  if (!isDecimalType(a.type) || !isDecimalType(b.type)) return undefined;
   const [ofA, ofB] = [digitsOf(a.type), digitsOf(b.type)];
   if (ofA.scale !== ofB.scale) return undefined;
   return ofA.precision < ofB.precision ? b : a;
+}
+
+/** Whether unknown code may have given the field other values. Such a type must not refuse a step, or convert a value. */
+export function isAssumed(type: FieldType | undefined): boolean {
+  return type?.minimum === "assumed";
 }
 
 export function typeOfResult(
@@ -86,7 +96,7 @@ export function typeOfResult(
   if (by.inner !== undefined) return typeOfResult(by.inner, types);
   const taken = field === undefined ? undefined : types.get(field);
   // The values alone would not tell the type, because a sum without values is the number 0.
-  if (by.kind === "sum" && taken?.isDecimal === true && isDecimalType(taken.type))
+  if (by.kind === "sum" && taken?.isDecimal === true && !isAssumed(taken) && isDecimalType(taken.type))
     return { ...taken, type: `decimal(${decimalDigitsMax},${digitsOf(taken.type).scale})` };
   const { result } = aggregatorFacts(by);
   if (result === "count") return counted;

@@ -22,6 +22,7 @@ export {
 export { ChainPipeline, undatedName } from "./chain/chain-pipeline.js";
 export { checkRounds } from "./check-rounds.js";
 export { columnsOfStep, typesOfAll } from "./column-types.js";
+export { type ComparedUnit, doubtfulUnits } from "./compared-units.js";
 export type { Effects } from "./effects/effects.js";
 export { rightField } from "./effects/field-uses.js";
 export { codeOf, noteBundle } from "./effects/job-code.js";
@@ -39,6 +40,7 @@ export { sameStages, stagesWithOtherShuffles } from "./same-stages.js";
 export type { Schema } from "./schema.js";
 export { scriptWarnings, variablesReadIn } from "./script-state.js";
 export { bundleParts, ownModules } from "./source/bundle-parts.js";
+export { timeStandInsOf, withoutDateLiterals } from "./source/compared-times.js";
 export { builtInEqualTo } from "./source/emitted-fields.js";
 export {
   type Fields,

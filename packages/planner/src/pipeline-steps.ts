@@ -25,12 +25,12 @@ export interface StepOutput {
   readonly isWrittenByCalls?: true;
 }
 
-/** A field that was declared as a day or with an exact type, and may have passed a function that the plan cannot follow. */
+/** A field that was declared as a bigint time or a text decimal, and may have passed a function that the plan cannot follow. */
 export interface LostField {
   readonly output: string;
   readonly field: string;
   /** A task gives the warning if it writes a value of this type in the field. */
-  readonly valueType: "bigint" | "string" | "day";
+  readonly valueType: "bigint" | "string";
   readonly warning: string;
 }
 

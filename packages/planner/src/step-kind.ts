@@ -174,7 +174,7 @@ export const givesValue: Readonly<Record<"rows" | "schema" | "types" | "size" | 
 };
 
 /** A field of a step's rows: either its name, or a function that may only return that field, also in a tuple. */
-export type FieldUse = readonly [of: number, field: string | UserFunction | undefined, breaksTies?: boolean];
+export type FieldUse = readonly [of: number, field: string | UserFunction | undefined];
 export type FieldMatch = readonly (readonly [of: number, field: string])[];
 
 /** The uses of fields that matter if they are decimals or exact times (see `builder/exact-fields.ts`). */

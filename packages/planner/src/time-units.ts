@@ -13,7 +13,7 @@ import {
   type WriterSpec,
 } from "@fanfold/job";
 import { typesOfAll } from "./column-types.js";
-import type { FieldType } from "./field-types.js";
+import { type FieldType, isAssumed } from "./field-types.js";
 import type { PipelineSteps } from "./pipeline-steps.js";
 
 export interface UnitChange {
@@ -67,7 +67,8 @@ export function timeUnitsOf(pipeline: PipelineSteps, output: string): ReadonlyMa
 }
 
 function typesOfStep(pipeline: PipelineSteps, of: number): ReadonlyMap<string, FieldType> {
-  return found.getOrInsertComputed(pipeline, () => typesOfAll(pipeline, "proved"))[of]!;
+  const types = found.getOrInsertComputed(pipeline, () => typesOfAll(pipeline, "databases"))[of]!;
+  return new Map([...types].filter(([, type]) => !isAssumed(type)));
 }
 
 function unitsRead({ sources }: PipelineSteps): readonly ExactTimeType[] {

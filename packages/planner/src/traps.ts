@@ -30,10 +30,10 @@ export interface Trap {
   readonly field?: string;
   readonly warning: Warning;
   /**
-   * `west`: only in a time zone west of UTC. `probed`: only if a task finds that the type of the field has dropped a row.
+   * `probed`: only if a task finds that the type of the field has dropped a row.
    * `absent`: only if no file of the input `source` has the field. `objects`: only if a task finds objects in both fields.
    */
-  readonly when: "always" | "west" | "probed" | "absent" | "objects";
+  readonly when: "always" | "probed" | "absent" | "objects";
   readonly source?: number | undefined;
   readonly other?: string | undefined;
   /** For `absent`: returns the code that is due, if any, given the columns of a file. */
@@ -67,7 +67,9 @@ const mayBeObject = (type: TracedType | undefined): boolean =>
   (type?.type ?? "any") === "any" || isObject(type);
 const asksValue =
   /^(?:convert|call|-|\.(?:getTime|valueOf|equals|compare|to(?:ISOString|JSON|String)|every|join))$/;
-const localGetter = /^\.(?:get(?:Day|Date|Month|FullYear|Hours)|to(?:Date|Locale|LocaleDate)String)$/;
+/** The comparisons with a text that are false in silence. For a Temporal value the others throw, and a day is `==` to its text. */
+const missesText = ({ type, isTemporal }: TracedType): RegExp =>
+  isTemporal ? /^===$/ : type === "date" ? /^(?:===|<)$/ : /^(?:===?|<)$/;
 const bigintAdvice = ({ type }: Found): string =>
   type.origin?.reader === "parquet" && type.origin.guess
     ? ", or read the file with from(path, parquet()), which gives numbers"
@@ -102,9 +104,11 @@ const rules: readonly Rule[] = [
     when: ({ use: { operation, operand }, type }) =>
       isDateType(type.type) &&
       type.elements === undefined &&
-      /^(?:===?|<)$/.test(operation) &&
+      missesText(type).test(operation) &&
       (operand === "date" ? "always" : operand === "outer" && "probed"),
-    text(field, { type: { origin } }) {
+    text(field, { type: { type, isTemporal, origin } }) {
+      if (isTemporal)
+        return `compares ${field} with a text, but it is a Temporal.${type === "date" ? "PlainDate" : "Instant"}, which is never identical to one. Use equals(), which takes a text too.`;
       const call =
         origin?.guess &&
         withGuessCalls(guessCall({ fields: { [origin.field]: "string?" } }), origin.guess.given);
@@ -137,24 +141,14 @@ const rules: readonly Rule[] = [
       const [kind, advice] =
         (type.elements ?? type.nested)
           ? ["a list or an object", "Compare their parts"]
-          : type.isDecimal
-            ? ["a Decimal", "Use a.equals(b)"]
+          : type.isDecimal || type.isTemporal
+            ? [type.isDecimal ? "a Decimal" : "a Temporal value", "Use a.equals(b)"]
             : [
                 isDateType(type.type) ? "a Date" : "an object, such as a Date,",
-                "Compare a.getTime() with b.getTime()",
+                `Compare a.getTime() with b.getTime()${isDateType(type.type) ? "" : ", or use a.equals(b) for Temporal values"}`,
               ];
       return `compares ${fields} by identity, so even equal values differ: ${kind} is equal only to itself. ${advice}.`;
     },
-  },
-  {
-    code: "LOCAL_TIME",
-    when: ({ use, type, all }) =>
-      type.type === "date" &&
-      localGetter.test(use.operation) &&
-      !all.some(({ operation }) => operation === ".getTimezoneOffset") &&
-      "west",
-    text: (field, { use: { operation } }) =>
-      `calls ${operation.slice(1)}() on ${field}, which is a day at midnight UTC. In this time zone, that gives the day before. Use ${inUtc(operation)}.`,
   },
   {
     code: "TEXT_AS_NUMBER",
@@ -169,11 +163,6 @@ const rules: readonly Rule[] = [
     text: (field, { type }) => computesWithText(field, type),
   },
 ];
-
-function inUtc(method: string): string {
-  if (method.startsWith(".get")) return `getUTC${method.slice(4)}()`;
-  return method.startsWith(".toLocale") ? 'the option { timeZone: "UTC" }' : "toISOString()";
-}
 
 function computesWithText(field: string, { origin }: TracedType): string {
   return `computes with ${field}, which is read as text, so "980" is above "5440", and + joins its values. Convert it, or declare it with ${guessCall({ fields: { [origin!.field]: "number?" } })} and list its other cells in nulls.`;
@@ -291,7 +280,7 @@ const secondIsNoIndex =
   "uses the second argument of its function as an index, but that is the object of side values. To number the rows, use window() with rowNumber().";
 
 /** The functions of aggregators may have been moved to a step of their own. */
-function subjectOf(step: Step): string {
+export function subjectOf(step: Step): string {
   if (step.type === "withFields" && step.hoistedFor !== undefined) return "A function";
   return "name" in step ? `The step "${String(step.name).replace(/#\d+/g, "")}"` : `${step.type}()`;
 }

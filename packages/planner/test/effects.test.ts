@@ -164,3 +164,23 @@ it.each([
     draws,
   );
 });
+
+it.each([
+  [
+    'Temporal.PlainDate.compare(row.day, Temporal.PlainDate.from("2026-03-02").add({ days: 1 }))',
+    "cannot",
+    "cannot",
+  ],
+  [
+    'row.at.toZonedDateTimeISO("Asia/Kolkata").toPlainDate().add("P1D").since(row.day).total("days")',
+    "cannot",
+    "cannot",
+  ],
+  ["new Temporal.PlainDate(2026, 3, 2).equals(row.day.subtract({ weeks: 1 }))", "cannot", "cannot"],
+  ["row.day.until(Temporal.Now.plainDateISO()).days", "cannot", "does"],
+  // The field may be a Set.
+  ["row.day.add({ days: 1 })", "unknown", "unknown"],
+  ["row.tags.add({ id: 1 })", "does", "cannot"],
+])("tells whether %s modifies or draws", (body, modifies, draws) => {
+  expect(effectsOf(body)).toMatchObject({ modifies, draws });
+});

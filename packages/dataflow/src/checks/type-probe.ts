@@ -2,7 +2,7 @@
  * Notices a filter that compares a Date with a variable that holds a text, or a bigint with one that holds a number. The
  * function has no effects, so it can be asked whether it would keep a dropped row if the field had that other type.
  */
-import { isDateObject, warnJob } from "@fanfold/job";
+import { asDate, isTemporal, warnJob } from "@fanfold/job";
 import { type PipelineSteps, type Trap, warningWithLine } from "@fanfold/planner";
 
 /** The first dropped rows are all tried, and then one in so many. */
@@ -47,5 +47,5 @@ export class TypeProbe {
 
 function inOtherType(value: unknown): string | number | undefined {
   if (typeof value === "bigint") return Number(value);
-  return isDateObject(value) ? value.toISOString().replace("T00:00:00.000Z", "") : undefined;
+  return isTemporal(value) ? String(value) : asDate(value)?.toISOString().replace("T00:00:00.000Z", "");
 }

@@ -25,6 +25,7 @@ import {
 import type { Demand } from "../calls/flow.js";
 import type { EmitFunction } from "../program/emitter.js";
 import type { ColumnLoop } from "../program/program.js";
+import { type TimeCode, withConstantDates, withStandIns } from "./compared-times.js";
 import { type FieldSource, flatRow, rowMaker, sourceCode } from "./row-literal.js";
 
 /**
@@ -52,6 +53,7 @@ export interface Cell {
   readonly code: string;
   /** Set if the value is known not to be an object, so that no function can modify it. */
   readonly isScalar?: boolean;
+  readonly time?: TimeCode;
   /**
    * Where the value is stored. It is set only in a loop over columns, if the value is an element of an array
    * that stays valid for the whole batch.
@@ -168,18 +170,20 @@ export class Code {
     return row.variable;
   }
 
-  /** Returns an expression for an object that has at least these fields of the row. */
-  part(row: RowCode, fields: Fields): string {
+  /** Returns an expression for an object that has at least these fields of the row. With `f`, only that function may get it. */
+  part(row: RowCode, fields: Fields, f?: (...given: never) => unknown): string {
     const { cells } = row;
     if (fields === undefined || cells === undefined) return this.whole(row);
     notePath("analysis");
-    return new RowCode({ cells: new Map([...cells].filter(([name]) => fields.has(name))) }).code;
+    const read = [...cells].filter(([name]) => fields.has(name));
+    if (f === undefined) return new RowCode({ cells: new Map(read) }).code;
+    return literalCode(withStandIns(f, read, (value) => this.bind(value)));
   }
 
   /** Returns the code that calls a user's function with the row. */
   call(f: (...given: never) => unknown, row: RowCode, ...more: readonly unknown[]): string {
-    const given = [this.part(row, fieldsReadBy(f)), ...more.map((value) => this.bind(value))];
-    return `${this.bind(f)}(${given.join(", ")})`;
+    const given = [this.part(row, fieldsReadBy(f), f), ...more.map((value) => this.bind(value))];
+    return `${this.bind(withConstantDates(f))}(${given.join(", ")})`;
   }
 
   /**
@@ -268,8 +272,10 @@ export function cellOf(
     holds === "any"
       ? `typeof ${made} !== "object"`
       : `${code.bind(isBareDate)}(${made}) && ${code.bind(columnTimeOf)}(${made}) === ${place.values}[${place.index}]`;
+  const stored = `${place.values}[${place.index}]`;
   return {
     ...cell,
+    ...(holds !== "any" && { time: { stored, made, missing: hasNulls ? "null" : "undefined" } }),
     ...(source && {
       source: { ...source, unless: `(${made} !== undefined && ${made} !== null && !(${isIntact}))` },
     }),

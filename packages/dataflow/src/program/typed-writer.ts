@@ -34,9 +34,7 @@ export function typedWriter(writer: WriterSpec, planned: readonly ColumnSpec[]):
     if (elements !== undefined || own?.type !== undefined || own?.nested !== undefined) return [];
     if (nested !== undefined) return writer.kind === "jsonLines" ? [{ name, nested, ...marks }] : [];
     if (isExactType(type))
-      return [
-        { ...(dates?.dateFormat && { dateFormat: dates.dateFormat }), ...own, name, type, isPlanned: true },
-      ];
+      return [{ ...(dates?.dateFormat && { dateFormat: dates.dateFormat }), ...own, name, type, ...marks }];
     // A function may have given a day a time.
     return type === "date" && shortensDays && own === undefined
       ? [{ name, type, ...marks, isMinimum: true }]

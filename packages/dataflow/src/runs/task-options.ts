@@ -46,7 +46,7 @@ export function taskOptionsOf(
     boundaries,
     compression,
     tasks: inputs.tasks,
-    startWarnings: startWarnings(compiled, settings),
+    startWarnings: startWarnings(settings),
     columnNeeds:
       compiled.pipeline && input?.type === "splits"
         ? columnNeeds(compiled.pipeline, input.source ?? 0)

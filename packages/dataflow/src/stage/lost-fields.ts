@@ -1,8 +1,8 @@
-import { isDateObject, takenOf, warnJob } from "@fanfold/job";
+import { takenOf, warnJob } from "@fanfold/job";
 import type { PipelineSteps } from "@fanfold/planner";
 import type { Operator } from "../codegen/row-code.js";
 
-/** Wraps an output, to warn if its rows turn out to have a day, an exact time or a decimal whose type the plan has lost. */
+/** Wraps an output, to warn if its rows turn out to have an exact time or a decimal whose type the plan has lost. */
 export function watchingLostFields(
   { lostFields = [] }: PipelineSteps,
   name: string,
@@ -12,7 +12,7 @@ export function watchingLostFields(
   if (watched.length === 0) return output;
   const see = (row: unknown): void => {
     for (const lost of watched) {
-      if (typeOf(takenOf(row, lost.field)) !== lost.valueType) continue;
+      if (typeof takenOf(row, lost.field) !== lost.valueType) continue;
       warnJob({ code: "TYPE_LOST", text: lost.warning });
       watched = watched.filter((each) => each !== lost);
     }
@@ -27,10 +27,4 @@ export function watchingLostFields(
       code.pass(output, row);
     },
   };
-}
-
-const dayMs = 86_400_000;
-
-function typeOf(value: unknown): string {
-  return isDateObject(value) && value.getTime() % dayMs === 0 ? "day" : typeof value;
 }

@@ -205,7 +205,12 @@ interface StepAggregator {
  */
 function aggregatorOf({ of, fields, aggregators }: Step, { id, pipeline, stage }: Place): StepAggregator {
   const { schema } = pipeline.steps[of]!;
-  const types = new Map(columnsOfStep(pipeline, of).map(({ name, type }) => [name, type]));
+  const types = new Map(
+    columnsOfStep(pipeline, of).map(({ name, type, minimum }) => [
+      name,
+      minimum === "assumed" ? "any" : type,
+    ]),
+  );
   const hasMissingKeys =
     fields.some((field) => ["date", "any"].includes(types.get(field) ?? "any")) ||
     (fields.some((field) => schema?.get(field)?.isOptional !== false) &&

@@ -1,6 +1,14 @@
 import { FanfoldError, isPromiseObject } from "@fanfold/job";
-import { fieldsCopiedBy, fieldsReadBy, promiseRefused, type StepOf, trapsOf } from "@fanfold/planner";
+import {
+  doubtfulUnits,
+  fieldsCopiedBy,
+  fieldsReadBy,
+  promiseRefused,
+  type StepOf,
+  trapsOf,
+} from "@fanfold/planner";
 import { TypeProbe } from "../checks/type-probe.js";
+import { UnitProbe } from "../checks/unit-probe.js";
 import { type OperatorKind, ofPairs, pairsTo, type RunningPlace } from "../codegen/operator.js";
 import { staysOwn } from "../codegen/own-rows.js";
 import { type Operator, RowCode } from "../codegen/row-code.js";
@@ -39,9 +47,12 @@ export const filter: OperatorKind<StepOf<"filter">> = {
     const traps = trapsOf(at.pipeline).filter(({ step, when }) => step === at.id && when === "probed");
     const check =
       traps.length === 0 ? undefined : new TypeProbe(at.pipeline, traps, (row) => run(row, sides, context));
+    const doubts = doubtfulUnits(at.pipeline, at.id);
+    const units = doubts.length === 0 ? undefined : new UnitProbe(doubts, (row) => run(row, sides, context));
     const keepingFor =
       (take: Operator["push"]): Operator["push"] =>
       (row) => {
+        if (units?.isOpen) units.see(row as never);
         if (isKept(run(row, sides, context))) take(row);
         else if (check?.isDue()) check.see(row as never);
       };
@@ -49,6 +60,11 @@ export const filter: OperatorKind<StepOf<"filter">> = {
       push: keepingFor(push),
       pushOwn: next.pushOwn && staysOwn([run]) ? keepingFor(next.pushOwn) : undefined,
       generate(row, code) {
+        if (units !== undefined) {
+          const own = code.bind(units);
+          const part = code.part(row, fieldsReadBy(run));
+          code.line(`if (${own}.isOpen) ${own}.see(${part});`);
+        }
         const result = code.compute(code.call(run, row, sides, context));
         const test = `${result} === true || (${result} !== false && ${code.bind(isKept)}(${result}))`;
         if (check !== undefined) {

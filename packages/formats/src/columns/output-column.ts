@@ -35,7 +35,7 @@ import {
 import { bufferFor, NestedBuffer } from "./nested-buffers.js";
 import { borrowBytes, giveBack } from "./spare-bytes.js";
 import { hasLeaf, isTimeType } from "./time-types.js";
-import { OutgrownType, type TimeGrowth, typeHolding, withTimesOf } from "./wider-types.js";
+import { OutgrownType, replacesExact, type TimeGrowth, typeHolding, withTimesOf } from "./wider-types.js";
 
 /** The tests of the values that get a buffer of their own while their type is inferred, with the type of that buffer. */
 const inferredKinds: ReadonlyMap<TestName, ColumnType> = new Map([
@@ -127,7 +127,7 @@ export class OutputColumn {
     if (type === undefined) return copyOf(value, name);
     this.#checkTimes(value);
     try {
-      if (type.minimum !== "empty") return storedValue(value, type, name);
+      if (type.minimum !== "empty" && !replacesExact(value, type)) return storedValue(value, type, name);
     } catch (error) {
       if (type.minimum === undefined) throw error;
     }

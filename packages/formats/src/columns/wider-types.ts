@@ -1,10 +1,10 @@
 /** Widens guessed column types, and the times in all others. Any two guessed types have a common one, because `json` holds every value. */
 
 import { isDeepStrictEqual } from "node:util";
-import { asDate, ownField } from "@fanfold/job";
+import { asDate, isDecimalType, isExactType, ownField } from "@fanfold/job";
 import { isFields } from "../values/json-text.js";
 import { isWholeDay } from "../values/whole-days.js";
-import { type ColumnType, isList, LateValue, storedValue, typeOfAll } from "./column-types.js";
+import { type ColumnType, commonType, isList, LateValue, storedValue, typeOfAll } from "./column-types.js";
 import { commonTime, isTimeType, timeTypeOf, typeOfDigits } from "./time-types.js";
 
 /** The error for a value that its column holds only with a wider type. */
@@ -29,7 +29,31 @@ const widenings: readonly (readonly [narrow: string, wide: string])[] = [
 /** Returns the type that holds the values of both. The order of the arguments decides only that of fields. */
 export function widerType(a: ColumnType, b: ColumnType): ColumnType {
   if (a.minimum === "empty" || b.minimum === "empty") return a.minimum === "empty" ? b : a;
-  return { ...joined(a, b), minimum: "sampled" };
+  if (isDeepStrictEqual(a, b)) return a;
+  const [assumed, other] = a.minimum === "assumed" ? [a, b] : [b, a];
+  const givesWay = assumed.minimum === "assumed" && clash(assumed, other);
+  return { ...(givesWay ? other : joined(a, b)), minimum: "sampled" };
+}
+
+/** Whether only `json` holds some part of both types. */
+function clash(a: ColumnType, b: ColumnType): boolean {
+  if (a.kind === "list" && b.kind === "list") return clash(a.item, b.item);
+  if (a.kind === "object" && b.kind === "object")
+    return [...a.fields].some(([name, part]) => clash(part, b.fields.get(name) ?? nothing));
+  return a.kind !== "json" && joined(a, b).kind === "json";
+}
+
+/** Whether a value has a number in place of an exact time or a decimal. A declared type would round it, or take it for its unit. */
+export function replacesExact(value: unknown, type: ColumnType): boolean {
+  if (type.minimum !== "assumed") return false;
+  const within = (part: unknown, own: ColumnType): boolean => {
+    if (own.kind === "object")
+      return isFields(part) && [...own.fields].some(([name, each]) => within(ownField(part, name), each));
+    if (own.kind !== "list") return typeof part === "number" && isExactType(own.kind);
+    const items = isFields(part) ? Object.values(part).map((each) => ({ value: each })) : part;
+    return Array.isArray(items) && items.some((item) => within(item, own.item));
+  };
+  return within(value, type);
 }
 
 function joined(a: ColumnType, b: ColumnType): ColumnType {
@@ -41,6 +65,7 @@ function joined(a: ColumnType, b: ColumnType): ColumnType {
     return fields.size > keysMax ? json : { kind: "object", fields };
   }
   if (isTimeType(a) && isTimeType(b)) return commonTime(a, b);
+  if (isDecimalType(a.kind) && isDecimalType(b.kind)) return commonType(a, b, "");
   const holds = (wide: ColumnType, narrow: ColumnType): boolean =>
     widenings.some((pair) => pair[0] === narrow.kind && pair[1] === wide.kind);
   return a.kind === b.kind || holds(a, b) ? a : holds(b, a) ? b : json;
@@ -48,7 +73,9 @@ function joined(a: ColumnType, b: ColumnType): ColumnType {
 
 /** Returns a guessed type that also holds this value: the same object if none is wider. */
 export function typeHolding(type: ColumnType, value: unknown, name: string): ColumnType {
-  if (value === undefined || value === null || (type.minimum === "sampled" && fits(value, type))) return type;
+  if (value === undefined || value === null) return type;
+  if (type.minimum !== "empty" && !replacesExact(value, type) && fits(value, type)) return type;
+  if (type.minimum === "assumed") return widerType(type, withoutEmptyObjects(typeOfAll([value], name)));
   const own = joined(type.minimum === "empty" ? nothing : type, narrowestOf(value, name));
   const wider: ColumnType = { ...withoutEmptyObjects(own), minimum: "sampled" };
   return isDeepStrictEqual(wider, type) ? type : wider;

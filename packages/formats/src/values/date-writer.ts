@@ -85,7 +85,9 @@ export class DateWriter {
     ...this.#parts,
     keepsOthers: true,
     scalar: (value, part, keys) =>
-      part.type === "date" && !isWholeDay(asDate(value)) ? value : this.#parts.scalar(value, part, keys),
+      typeof value === "number" || (part.type === "date" && !isWholeDay(asDate(value)))
+        ? value
+        : this.#parts.scalar(value, part, keys),
   };
 
   #textOf(
@@ -94,10 +96,13 @@ export class DateWriter {
     { type, dateFormat, isMinimum }: Omit<DateColumn, "name">,
   ): string | undefined {
     if (type !== undefined && isExactType(type) && value !== undefined && value !== null) {
+      // A function that the plan cannot follow has replaced the value.
+      if (isMinimum && (isExactTime(type) ? typeof value !== "bigint" : typeof value === "number"))
+        return undefined;
       const exact = isExactTime(type)
         ? this.#exactTime(value, name, type, dateFormat)
         : decimalValue(value, type, true)?.replace(".", this.#point);
-      if (exact !== undefined) return exact;
+      if (exact !== undefined || isMinimum) return exact;
       throw this.#unfit(
         name,
         `${typeof value === "string" ? quotedStart(value) : (asDate(value)?.toJSON() ?? String(value))}, which is not a ${type}`,

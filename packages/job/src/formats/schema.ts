@@ -261,8 +261,11 @@ export interface ColumnSpec {
   readonly timeZone?: string;
   /** Present for a nested type, except an array of scalars. `type` is then `any`. */
   readonly nested?: NestedSpec;
-  /** Set for a guessed type, which writers widen for later values. It is `empty` if the sample has no value. */
-  readonly minimum?: "sampled" | "empty";
+  /**
+   * Set for a guessed type, which writers widen for later values. It is `empty` if the sample has no value, and `assumed` if
+   * unknown code may have replaced the values. Writers then replace a type that they cannot widen.
+   */
+  readonly minimum?: "sampled" | "empty" | "assumed";
 }
 
 /** The parts of a nested type. The `name` of a part is its whole path, such as `items[].price`. */

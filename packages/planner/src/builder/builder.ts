@@ -13,6 +13,7 @@ import {
   type Warned,
   withCode,
 } from "@fanfold/job";
+import { comparedUnits } from "../compared-units.js";
 import { codeOf } from "../effects/job-code.js";
 import {
   chainSources,
@@ -96,6 +97,7 @@ export function stepsOfPipeline(
   if (options.isAccepted !== true)
     warnings.push(...withCode("STEP_UNUSED", unusedStepWarnings(built, [...list.written] as WrittenRows[])));
   warnings.push(...withCode("WORK_WASTED", lateLimitWarnings(built)));
+  for (const { step, problem } of comparedUnits(built)) list.at(sites[step], () => list.refuse(problem));
   return withWatchedSteps(withExactFields(built, list));
 }
 

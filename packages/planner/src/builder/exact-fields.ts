@@ -4,15 +4,22 @@
  * a step would order decimals as text, or compare values of different units.
  */
 
-import { digitsOf, isDecimalType, isExactTime, isExactType, type Warning } from "@fanfold/job";
-import { type Certainty, typesOfAll } from "../column-types.js";
+import {
+  digitsOf,
+  isDecimalType,
+  isExactTime,
+  isExactType,
+  type Warning,
+  type WriterSpec,
+} from "@fanfold/job";
+import { typesOfAll } from "../column-types.js";
+import { type ColumnTypes, isAssumed } from "../field-types.js";
 import { type LostField, nameOf, type PipelineSteps, type Step, type StepOutput } from "../pipeline-steps.js";
 import { shown } from "../schema.js";
 import { fieldsReturnedBy, mayAddFields } from "../source/function-fields.js";
 import type { FieldMatch, FieldUse, Operands, TypedPlace } from "../step-kind.js";
 import { kindOf } from "../steps/known-steps.js";
 import { decimalsIn, textDecimalsOf } from "../text-decimals.js";
-import { declaration, lostDays } from "./lost-days.js";
 import type { StepList } from "./step-list.js";
 
 /**
@@ -24,12 +31,14 @@ import type { StepList } from "./step-list.js";
  * @throws `JOB_INVALID` if a step sorts by or computes with a decimal, or a join or union mixes units
  */
 export function withExactFields(pipeline: PipelineSteps, list: StepList): PipelineSteps {
-  const days = lostDays(pipeline);
   if (!pipeline.sources.some(({ reader }) => "fields" in reader && hasExactType(reader.fields)))
-    return days.length === 0 ? pipeline : { ...pipeline, lostFields: days };
-  const [written, certain, kept, named] = (["written", "certain", "kept", "named"] as const).map(
-    (certainty) => placeOf(pipeline, certainty),
-  ) as [TypedPlace, TypedPlace, TypedPlace, TypedPlace];
+    return pipeline;
+  const types = typesOfAll(pipeline);
+  const [written, certain, named] = [
+    types,
+    types.map((fields) => new Map([...fields].filter(([, type]) => !isAssumed(type)))),
+    typesOfAll(pipeline, "named"),
+  ].map((all) => placeOf(pipeline, all)) as [TypedPlace, TypedPlace, TypedPlace];
   const warnings: Warning[] = [];
   const textDecimalOf = textDecimalsOf(pipeline);
   const steps = pipeline.steps.map((step) => {
@@ -39,42 +48,35 @@ export function withExactFields(pipeline: PipelineSteps, list: StepList): Pipeli
     const { ordered = [], matched = [], matchedKeys = [], inUnits } = operandsIn(written);
     // Other types can equal an exact one, as a string does a decimal.
     const exactKeys = matchedKeys.filter((match) =>
-      match.every(([of, field]) => isExactType(written.typeOf(of, field))),
+      match.every(([of, field]) => isExactType(certain.typeOf(of, field))),
     );
-    // A decimal that only breaks ties may leave the order right, so it is refused only where all releases did.
-    const decimal =
-      decimalIn(ordered, written) ??
-      decimalIn(
-        ordered.filter(([, , breaksTies]) => !breaksTies),
-        certain,
-      );
+    const decimal = decimalIn(ordered, certain);
     const problem =
       decimal === undefined
-        ? mixedIn([...matched, ...exactKeys], written)
+        ? mixedIn([...matched, ...exactKeys], certain)
         : `cannot order or compute with the decimal ${shown(decimal)}, because its values are text. ${numberAdvice(decimal)}`;
     if (problem !== undefined) list.refuse(`"${nameOf(step)}" ${problem}`);
     const likely = ordered.map(textDecimalOf).find((name) => name !== undefined);
     const doubt =
       likely !== undefined
         ? `orders or computes with ${shown(likely)}, which was declared as a decimal. If it still is one, its values are text, and "10.00" comes before "9.00". ${numberAdvice(likely)}`
-        : doubtAbout(operandsIn(step.type === "union" ? kept : named), inUnits, named);
+        : doubtAbout(operandsIn(step.type === "union" ? written : named), inUnits, named);
     // The steps of a loop would repeat the warning for each round.
     if (doubt !== undefined && (step.round?.number ?? 1) === 1)
       warnings.push({ code: "TYPES_MIXED", text: `The step "${nameOf(step)}" ${doubt}.` });
     return { ...step, ...inUnits } as Step;
   });
-  const lost = pipeline.outputs.flatMap((output) => lostInOutput(output, { written, kept, named }));
+  const lost = pipeline.outputs.flatMap((output) => lostInOutput(output, written, named));
   for (const { isThere, warning } of lost) if (isThere) warnings.push({ code: "TYPE_LOST", text: warning });
   return {
     ...pipeline,
     steps,
     warnings: [...pipeline.warnings, ...warnings],
-    lostFields: [...days, ...lost.filter(({ isThere }) => !isThere)],
+    lostFields: lost.filter(({ isThere }) => !isThere),
   };
 }
 
-function placeOf(pipeline: PipelineSteps, certainty: Certainty): TypedPlace {
-  const all = typesOfAll(pipeline, certainty);
+function placeOf(pipeline: PipelineSteps, all: readonly ColumnTypes[]): TypedPlace {
   return {
     steps: pipeline.steps,
     typedFields: (of) => [...all[of]!.keys()],
@@ -107,7 +109,8 @@ function doubtAbout(
 /** Returns the fields that an output would store as plain text or integers. `isThere`: the rows are known to have one. */
 function lostInOutput(
   { name, of, writer, sink }: StepOutput,
-  { written, kept, named }: Readonly<Record<"written" | "kept" | "named", TypedPlace>>,
+  written: TypedPlace,
+  named: TypedPlace,
 ): readonly (LostField & { readonly isThere: boolean })[] {
   const isText = writer.kind === "csv" || writer.kind === "jsonLines" || writer.kind === "xlsx";
   const infersTypes = (writer.kind === "parquet" || writer.kind === "arrow") && writer.fields === undefined;
@@ -115,7 +118,7 @@ function lostInOutput(
   const { schema } = named.steps[of]!;
   return named.typedFields(of).flatMap((field) => {
     const type = named.typeOf(of, field);
-    const isThere = kept.typeOf(of, field) === type || schema?.has(field) === true;
+    const isThere = schema?.has(field) === true;
     if (written.typeOf(of, field) !== "any" || !(isText ? isExactTime(type) : isExactType(type))) return [];
     if (!isThere && schema !== undefined) return [];
     if (isText && writer.dates?.columns.some((column) => column.name === field && column.type)) return [];
@@ -125,6 +128,11 @@ function lostInOutput(
     const warning = `The output ${shown(name)} stores ${shown(field)} as ${isExactTime(type) ? "an integer" : "text"}, because the plan has lost its type ${type} in a function. Declare it with ${declaration(writer, field, type)}.`;
     return { output: name, field, valueType: isExactTime(type) ? "bigint" : "string", warning, isThere };
   });
+}
+
+/** Returns the writer that declares the type of one column, and keeps the others. */
+function declaration({ kind }: WriterSpec, field: string, type: string): string {
+  return `${kind}({ ${kind === "parquet" || kind === "arrow" ? "types" : "fields"}: { ${shown(field)}: ${shown(type)} } })`;
 }
 
 function hasExactType(fields: unknown): boolean {

@@ -153,7 +153,7 @@ export class StepList {
 
   /** Returns the fields that a step is known to have, with their types where those are known too. */
   fieldsOf(id: number): ReadonlyMap<string, string | undefined> {
-    const types = typesOfAll({ ...this.#pipeline, steps: this.steps }, "kept")[id]!;
+    const types = typesOfAll({ ...this.#pipeline, steps: this.steps })[id]!;
     const names = [...(this.steps[id]!.schema?.keys() ?? []), ...types.keys()];
     return new Map(
       names.map((name) => [name, types.get(name)?.elements ? undefined : types.get(name)?.type]),

@@ -16,6 +16,7 @@ const conversions =
   "Number String Boolean BigInt isNaN isFinite parseInt parseFloat (en|de)codeURI(Component)?";
 const errors = "(Type|Range)?Error";
 const lookups = anyOf("get has includes indexOf lastIndexOf set add delete");
+const durationUnits = anyOf("(year|month|week|day|hour|minute|(milli|micro|nano)?second)s");
 const writers =
   "add clear copyWithin delete fill next pop push reverse set([A-Z]\\w*)? shift sort splice unshift";
 export const writingMethods: RegExp = anyOf(writers);
@@ -23,7 +24,7 @@ const writingFunctions = "Object\\.(assign|definePropert\\w+) Reflect\\.(set|\\w
 const writesArgument = anyOf(writingFunctions);
 
 export const globals: RegExp = anyOf(
-  `${conversions} ${typedArrays} ${errors} Array Date Decimal JSON Map Math Object Reflect RegExp Set URL console crypto performance process structuredClone`,
+  `${conversions} ${typedArrays} ${errors} Array Date Decimal JSON Map Math Object Reflect RegExp Set Temporal URL console crypto performance process structuredClone`,
 );
 
 /** Returns the expressions whose values a node visibly assigns or modifies. */
@@ -31,6 +32,11 @@ export function changedBy(node: AnyNode): readonly AnyNode[] {
   if (node.type !== "CallExpression" || node.callee.type !== "MemberExpression") return assignedBy(node);
   if (writesArgument.test(calledName(node.callee))) return node.arguments.slice(0, 1);
   const name = nameOf(node.callee.property, node.callee.computed) ?? "";
+  const [given] = node.arguments;
+  const keys = given?.type === "ObjectExpression" ? given.properties : [];
+  const isUnit = (each: AnyNode): boolean =>
+    each.type === "Property" && durationUnits.test(nameOf(each.key, each.computed) ?? "");
+  if (name === "add" && keys.length > 0 && keys.every(isUnit)) return [];
   return writingMethods.test(name) || name.startsWith("getOrInsert") ? [node.callee.object] : [];
 }
 
@@ -68,6 +74,9 @@ const numbers: Model = (heap, call) => {
 const functionNamed = tableOf({
   "Math\\.random Date Date\\.now (perf_hooks\\.)?performance\\.now crypto\\.random(UUID|Int)":
     drawing(primitive),
+  "Temporal\\.Now\\.\\w+": drawing(primitive),
+  // A Temporal value cannot be modified, so it counts as a primitive.
+  "new:Temporal\\.\\w+ Temporal\\.\\w+\\.(compare|from\\w*)": primitive,
   "path\\.(posix\\.)?(basename|dirname|extname|join|normalize)": primitive,
   "crypto\\.randomBytes": drawing(making("numbers")),
   [`${conversions} (Math|Number|String|BigInt)\\.\\w+ Date\\.(UTC|parse) Array\\.isArray Object\\.hasOwn Decimal\\.from`]:
@@ -140,6 +149,8 @@ const methodNamed = tableOf({
     primitive,
   // A `Decimal` cannot be modified, so it counts as a primitive.
   "plus minus times dividedBy round compare equals": primitive,
+  "subtract since until total negated abs startOfDay with(Calendar|PlainTime|TimeZone) to(Temporal)?Instant toZonedDateTime(ISO)? toPlain(Date|Time|DateTime|YearMonth|MonthDay)":
+    primitive,
   "split digest": making("list"),
   // The array of a single match has further fields, which plain data cannot hold.
   match: (_heap, { make, args: [given = []] }) => [
@@ -216,11 +227,21 @@ export function callValue(heap: Heap, callee: Value, call: Call, isNew = false):
   return union(...(callee.length === 0 ? [heap.foreign] : callee).map(callOne));
 }
 
+function isDuration(args: readonly Value[]): boolean {
+  const [first, ...others] = args.flat();
+  const names = first?.is("record") && others.length === 0 ? [...first.fields.keys()] : [];
+  const written = names.filter((name) => name !== undefined);
+  return written.length > 0 && written.every((name) => durationUnits.test(name));
+}
+
 export function callMethod(heap: Heap, name: string | undefined, call: Call): Value {
   const model = name === undefined ? undefined : methodNamed(name);
   const known = call.self.filter((thing) => heap.hasKnownMethods(thing) && !thing.is("record"));
   const others = call.self.filter((thing) => !known.includes(thing));
   if (model === undefined) return callValue(heap, heap.read(call.self, name), call);
+  // Temporal's `add` returns a new value. That of a Set or of moment modifies its object, so a field leaves doubt.
+  if (name === "add" && call.self.length === 0) return [];
+  if (name === "add" && isDuration(call.args)) return callUnknown(heap, call);
   const elements = heap
     .within(call.self)
     .filter((thing) => !(thing.is("row", "part") && call.self.includes(thing)));

@@ -1,6 +1,6 @@
 /** What a function does with the fields of its row. `use-notes.ts` finds it out, and `traps.ts` judges it. */
 
-/** `date` is a text with a digit, `object` a new `Date`, `side` a side value, and `outer` a variable of which nothing is known. */
+/** `date` is a text with a digit, `object` a new `Date` or Temporal value, `side` a side value, and `outer` a variable of which nothing is known. */
 export type Operand =
   "number" | "bigint" | "text" | "date" | "object" | "side" | "outer" | { readonly field: string };
 

@@ -9,7 +9,9 @@ import { type Heap, Thing, type Value } from "./heap.js";
 type CallNode = Extract<AnyNode, { type: "CallExpression" | "NewExpression" }>;
 
 const converting =
-  /^(?:Number|String|Date(\.\w+)?|parse\w+|Math\.\w+|encode\w+|JSON\.stringify)$|(?:^|\.)test$/;
+  /^(?:Number|String|Date(\.\w+)?|parse\w+|Math\.\w+|encode\w+|JSON\.stringify)$|^(?:Instant|Plain\w+|ZonedDateTime)\.(?:compare|from)$|(?:^|\.)test$/;
+
+const makingTemporal = /^(?:Instant|Plain\w+|ZonedDateTime)\.from\w*$/;
 
 export class UseNotes {
   /** Any primitive that the function computes. */
@@ -99,7 +101,8 @@ export class UseNotes {
     if (converting.test(name)) this.#addAll(heap.within(first), "convert");
     const field = name === "Date" && others.length === 0 ? this.#fieldIn(first) : undefined;
     if (field !== undefined) return [this.#tagIn(this.#dates, field)];
-    if (name === "Date" && call.type === "NewExpression") return this.#literalOf("object");
+    if (call.type === "NewExpression" ? /^(?:Date|Temporal\.\w+)$/.test(name) : makingTemporal.test(name))
+      return this.#literalOf("object");
     const [given] = call.arguments;
     const isHelper =
       (call.callee.type !== "MemberExpression" || /assign|spread|extends|default/i.test(name)) &&

@@ -95,7 +95,7 @@ export function fieldsNamedIn(f: UserFunction): Fields {
  * Maps each field that a function copies unchanged from its row to the source field. For example,
  * `(row) => ({ a: row.b, c: 1 })` maps `a` to `b`.
  */
-export function copiesIn(f: UserFunction): ReadonlyMap<string, string> {
+function copiesIn(f: UserFunction): ReadonlyMap<string, string> {
   const { tree } = factsOfSource(f);
   const copies = new Map<string, string>();
   if (tree?.body.type !== "ObjectExpression" || literalOf(tree) === undefined || assigns(tree.body))

@@ -18,7 +18,7 @@ export function usesParameter(f: UserFunction, from: number): boolean {
 }
 
 const valueGlobals =
-  /^(undefined|NaN|Infinity|Math|Number|String|Boolean|BigInt|Date|Array|Object|Map|Set|JSON)$/;
+  /^(undefined|NaN|Infinity|Math|Number|String|Boolean|BigInt|Date|parseInt|parseFloat|isNaN|isFinite|Array|Object|Map|Set|JSON)$/;
 
 /** Whether a function may reach an object of the job other than its arguments: a constant, or a helper that knows one. */
 export const reachesOutside: (f: UserFunction) => boolean = perFunction((tree) => {

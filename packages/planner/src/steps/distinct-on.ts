@@ -35,7 +35,7 @@ export const distinctOn: StepKind<DistinctOnStep> = {
   paths: ({ by, order }, wanted) => [...[...by, ...order].map((field) => [field]), ...wanted],
   schema: (_step, [schema]) => schema,
   functions: undefined,
-  operands: ({ of, order }) => ({ ordered: order.map((field, n) => [of, field, n > 0]) }),
+  operands: ({ of, order }) => ({ ordered: order.map((field) => [of, field]) }),
   types: sameTypes,
   size: sameSize,
   keepsGroups: undefined,

@@ -30,7 +30,7 @@ export const input: StepKind<InputStep> = {
     const fields =
       schema === undefined || !("fields" in reader) ? [] : (reader.fields as readonly ColumnSpec[]);
     const sampled = "guessed" in reader && fields.length > 0 ? (reader.guessed.sampled ?? []) : [];
-    return [...fields, ...sampled].map(({ name, type, elements, nested, isDecimal, minimum }) => [
+    return [...fields, ...sampled].map(({ name, type, elements, nested, isDecimal, isTemporal, minimum }) => [
       name,
       type === "any"
         ? nested && { type, nested, ...(minimum && { minimum }) }
@@ -38,6 +38,7 @@ export const input: StepKind<InputStep> = {
             type,
             ...(elements && { elements }),
             ...(isDecimal && { isDecimal }),
+            ...(isTemporal && { isTemporal }),
             ...(minimum && { minimum }),
           },
     ]);

@@ -1,6 +1,6 @@
 import { sameTypes } from "../field-types.js";
 import { keptShare, sameSize } from "../size.js";
-import { copiesIn, fieldsReadBy, unionOf } from "../source/function-fields.js";
+import { fieldsReadBy, objectReturnedBy, unionOf } from "../source/function-fields.js";
 import { pathsReadBy } from "../source/function-paths.js";
 import type { RowFunction, SideSteps, StepKind } from "../step-kind.js";
 
@@ -26,7 +26,15 @@ export const map: StepKind<MapStep> = {
   paths: ({ run }, _wanted, top) => pathsReadBy(run, top),
   schema: () => undefined,
   operands: undefined,
-  types: ({ run }, [types]) => [...copiesIn(run)].map(([name, field]) => [name, types!.get(field)]),
+  types({ run }, [types]) {
+    const returned = objectReturnedBy(run);
+    if (returned === undefined) return [];
+    const { fields, hasOthers, spreadsRow, isComplete } = returned;
+    if (!hasOthers)
+      return [...fields].map(([name, field]) => [name, field === undefined ? undefined : types!.get(field)]);
+    // The spread may come before or after a field of the same name, so such a field has no type.
+    return spreadsRow && isComplete ? [...types!].filter(([name]) => !fields.has(name)) : [];
+  },
   size: sameSize,
   keepsGroups: undefined,
   describe: ({ type }) => type,

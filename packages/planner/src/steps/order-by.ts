@@ -43,7 +43,7 @@ export const orderBy: StepKind<OrderByStep> = {
   paths: ({ fields }, wanted) => [...fields.map((field) => [field]), ...wanted],
   schema: (_step, [schema]) => schema,
   functions: undefined,
-  operands: ({ of, fields }) => ({ ordered: fields.map((field, n) => [of, field, n > 0]) }),
+  operands: ({ of, fields }) => ({ ordered: fields.map((field) => [of, field]) }),
   types: sameTypes,
   size: sameSize,
   keepsGroups: undefined,

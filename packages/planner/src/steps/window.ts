@@ -169,7 +169,7 @@ export const window: StepKind<WindowStep> = {
   schema: ({ fields }, [schema]) => schema && new Map([...schema, ...schemaOf(fields)]),
   operands: ({ of, order, computed }, { typeOf, steps }) => ({
     ordered: [
-      ...order.map((field, n): FieldUse => [of, field, n > 0]),
+      ...order.map((field): FieldUse => [of, field]),
       ...computed.flatMap((each) => ("by" in each ? orderedBy(each.by, of, steps) : [])),
     ],
     inUnits: {
