@@ -180,7 +180,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
                     such jobs, such as words-kernel; of kernels and switches only such; may be given several times;
                     "Fanfold on Spark" adds --runner spark to etl
   --scale N         tpch: the scale factor (1)
-  --form FORM       tpch: flat (the examples), csv (the same from CSV) or keyed (keyBy, join and Dates; with --checkout, by that too)
+  --form FORM       tpch: flat (the examples), csv (the same from CSV), strings (the same with days as texts) or keyed (keyBy, join and Dates; with --checkout, by that too)
                     large: csv (the default) or parquet
   --rows N          h2o, clicks, windows, events, documents, bound, etl: rows of the large tables (10000000, 10000000, 2000000, 400000, 100000, 1000000, 1000000);
                     kafka: messages (10000000)

@@ -34,7 +34,8 @@ export const tpchTables: readonly string[] = [
 const allQueries = queryNames(22);
 
 export async function tpch(options: BenchOptions, onRun: (text: string) => void): Promise<number> {
-  if (!["flat", "csv", "keyed"].includes(options.form)) throw new Error("--form must be flat, csv or keyed");
+  if (!["flat", "csv", "strings", "keyed"].includes(options.form))
+    throw new Error("--form must be flat, csv, strings or keyed");
   const format = options.form === "csv" ? "csv" : "parquet";
   const data = tpchData(options, format, pythonOf(options));
   const folder = mkdtempSync(join(tmpdir(), "fanfold-tpch-"));
@@ -84,8 +85,16 @@ function writeQueries(options: BenchOptions, format: string, folder: string): vo
       options.form === "keyed"
         ? `export { ${name} as default } from "./keyed/index.js";`
         : readFileSync(join(examples, `${name}.ts`), "utf8").replaceAll("parquet", format);
-    writeFileSync(join(folder, `${name}.ts`), text);
+    writeFileSync(join(folder, `${name}.ts`), options.form === "strings" ? withDaysAsTexts(text) : text);
   }
+}
+
+/** Texts such as `1995-03-15` compare as the days do, so they show what the `Date`s cost. */
+function withDaysAsTexts(source: string): string {
+  return source
+    .replaceAll(': "date"', ': "string"')
+    .replace(/new Date\(("[\d-]+")\)/g, "$1")
+    .replace(/(row\.\w+)\.getUTCFullYear\(\)/g, "Number($1.slice(0, 4))");
 }
 
 function rowsIn(path: string): readonly Row[] {
