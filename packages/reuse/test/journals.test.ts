@@ -51,9 +51,12 @@ describe.each([
     const writer = folder.create("1000-a-00000000-ffffffff-b-c-d.journal");
     for (const n of [1, 2, 3]) {
       writer.append(frame(n, 600_000));
-      await vi.waitFor(async () => expect((await folder.list())[0]?.bytes).toBe(n * 600_028), {
-        timeout: 60_000,
-      });
+      await vi.waitFor(
+        async () => expect((await folder.list())[0]?.bytes).toBe(n * frame(n, 600_000).length),
+        {
+          timeout: 60_000,
+        },
+      );
     }
     const [listed] = await folder.list();
     writer.append(frame(4, 10));

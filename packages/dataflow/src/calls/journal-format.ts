@@ -15,6 +15,8 @@ export interface Entry {
   readonly key: string;
   readonly result: Uint8Array;
   readonly note?: Note | undefined;
+  /** Set for a frame whose note lacks `exact`. Its row may have had times that were cut to milliseconds. */
+  readonly mayBeCut?: true;
 }
 
 export interface Note {
@@ -31,8 +33,9 @@ const headBytes = 8;
 const bodyBytesMin: number = keyBytes + 4;
 const bodyBytesMax: number = 2 * valueBytesMax;
 
-export function frameOf({ key, result, note }: Entry): Buffer {
-  const text = note === undefined ? "" : JSON.stringify(note);
+export function frameOf({ key, result, note, mayBeCut }: Entry): Buffer {
+  const stored = mayBeCut ? note : { ...note, exact: 1 };
+  const text = stored === undefined ? "" : JSON.stringify(stored);
   const noteBytes = Buffer.byteLength(text);
   const frame = Buffer.allocUnsafe(headBytes + bodyBytesMin + noteBytes + result.length);
   const body = frame.subarray(headBytes);
@@ -47,10 +50,17 @@ export function frameOf({ key, result, note }: Entry): Buffer {
 
 function entryOf(body: Buffer): Entry {
   const end = bodyBytesMin + body.readUInt32LE(keyBytes);
-  const note =
-    end === bodyBytesMin ? undefined : (JSON.parse(body.toString("utf8", bodyBytesMin, end)) as Note);
+  const { exact, ...rest } = JSON.parse(body.toString("utf8", bodyBytesMin, end) || "{}") as Note & {
+    exact?: 1;
+  };
+  const note = Object.keys(rest).length === 0 ? undefined : rest;
   const result = new Uint8Array(body.buffer, body.byteOffset + end, body.length - end);
-  return { key: body.toString("hex", 0, keyBytes), note, result };
+  return {
+    key: body.toString("hex", 0, keyBytes),
+    note,
+    result,
+    ...(exact === undefined && { mayBeCut: true }),
+  };
 }
 
 /** Yields the intact entries at the start of a journal, some at a time. */

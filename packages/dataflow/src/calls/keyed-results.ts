@@ -2,7 +2,7 @@
  * The cached results of a pipelined step, which asks for keys in any order, and adds its own results as it goes.
  *
  * They are copied into a hash table with chaining. Only its buckets are in memory, so that does not grow with the cache. A record
- * in the file has the position of the one before it in its bucket, the length of its result, its key and its result.
+ * in the file has the position of the one before it in its bucket, the length of its result, its `mayBeCut`, its key and its result.
  */
 
 import { keyBytes, prefixOf } from "./call-keys.js";
@@ -10,7 +10,7 @@ import type { Entry } from "./journal-format.js";
 import { ScratchFile } from "./scratch-file.js";
 
 const buckets: number = 2 ** 20;
-const [lengthAt, keyAt] = [8, 12];
+const [lengthAt, cutAt, keyAt] = [8, 12, 13];
 const headBytes: number = keyAt + keyBytes;
 
 export class KeyedResults {
@@ -24,10 +24,11 @@ export class KeyedResults {
 
   add(entries: readonly Entry[]): void {
     let at = this.#file.bytes;
-    const parts = entries.flatMap(({ key, result }) => {
+    const parts = entries.flatMap(({ key, result, mayBeCut }) => {
       const [head, bucket] = [Buffer.allocUnsafe(headBytes), prefixOf(key) % buckets];
       head.writeDoubleLE(this.#newest[bucket]!);
       head.writeUInt32LE(result.length, lengthAt);
+      head[cutAt] = mayBeCut ? 1 : 0;
       head.write(key, keyAt, "hex");
       this.#newest[bucket] = at + 1;
       at += headBytes + result.length;
@@ -46,7 +47,7 @@ export class KeyedResults {
     }
     if (found === undefined) return undefined;
     const result = this.#file.read(found.at + headBytes, found.head.readUInt32LE(lengthAt));
-    return { key, result };
+    return { key, result, ...(found.head[cutAt] === 1 && { mayBeCut: true }) };
   }
 
   close(): void {

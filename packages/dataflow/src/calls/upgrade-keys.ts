@@ -15,7 +15,7 @@ export function sourceDigestsOf({ current, ofText }: CodeDigest): readonly strin
  * Returns the key that 0.6.0 gave an instance copy: that of its own fields. There the function saw no getters, so the result is of no use
  * if it names one, or if they show hidden state.
  */
-export function earlierKeyOf({ run, policy }: StepOf<"mapAsync">, bytes: Uint8Array): string | undefined {
+function fieldsKeyOf({ run, policy }: StepOf<"mapAsync">, bytes: Uint8Array): string | undefined {
   if (bytes[0] !== valueInstance || policy.version === undefined || policy.key !== undefined)
     return undefined;
   const { fields, getters, hasHiddenState } = instancePartsOf(decodeValue(bytes) as object);
@@ -35,12 +35,21 @@ function cutKeyOf({ name, policy }: StepOf<"mapAsync">, bytes: Uint8Array): stri
   return policy.key === undefined ? digestOf(cut) : digestOfKey(policy.key(decodeValue(cut)), name);
 }
 
+/** Returns the other key under which an earlier release may have stored a row's result. */
+export function earlierKeyOf(step: StepOf<"mapAsync">, bytes: Uint8Array): string | undefined {
+  return cutKeyOf(step, bytes) ?? fieldsKeyOf(step, bytes);
+}
+
 /** Returns the result that an earlier release has stored for a row. The caller stores it again under the present key. */
 export function earlierResultOf(
   step: StepOf<"mapAsync">,
   bytes: Uint8Array,
   results: KeyedResults | undefined,
 ): Entry | undefined {
-  const key = results && (cutKeyOf(step, bytes) ?? earlierKeyOf(step, bytes));
-  return key === undefined ? undefined : results!.find(key);
+  if (results === undefined) return undefined;
+  const cutKey = cutKeyOf(step, bytes);
+  const key = cutKey ?? fieldsKeyOf(step, bytes);
+  const found = key === undefined ? undefined : results.find(key);
+  // This release stores under a cut key only the result of another row, whose times are whole milliseconds.
+  return cutKey === undefined || found?.mayBeCut ? found : undefined;
 }
