@@ -17,6 +17,7 @@ export const inputs: Readonly<Record<string, string | Buffer | Readonly<Record<s
   "sort-out": '{"url":"https://example.org","text":"short"}\n',
   "label-reviews": "id,text\n1,fine\n",
   "typical-price": "shop,price\ns,2\ns,8\n",
+  "sales-by-local-day": "at,cents\n2026-10-25 23:30:00,250\n",
   "amounts-by-day": "day,amount\n24.12.2026,2.5\n",
   temperatures: "station,degrees\nOslo,3.5\n",
   shops: "shop,day,price\ns,2024-01-02,2.5\n",

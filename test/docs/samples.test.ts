@@ -37,6 +37,7 @@ const pages = [
   "docs/pipelines.md",
   "docs/programs.md",
   "docs/testing-jobs.md",
+  "docs/times.md",
   "docs/tutorial.md",
   "docs/types.md",
 ];
