@@ -38,6 +38,9 @@ importers:
       bson:
         specifier: ^8.0.0
         version: 8.0.0
+      date-fns:
+        specifier: ^4.4.0
+        version: 4.4.0
       dayjs:
         specifier: ^1.11.23
         version: 1.11.23

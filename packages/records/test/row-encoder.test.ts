@@ -1,4 +1,5 @@
 /** Rows that are encoded from columns, or decoded into them, must equal those of the plain codec, which handles one object at a time. */
+import { dayAt, timeOfNanos } from "@fanfold/job";
 import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { encodeValue } from "../src/codec/codec.js";
@@ -33,7 +34,7 @@ const doubles = [...integers, -0, 0.5, 2 ** 31, 1e300, Number.NaN, Number.NEGATI
 const times = [0, -0, 5, -1.5, 1.5, 1.7e12, 8.64e15, -8.64e15];
 const strings = ["", "a", "Zürich", "東京", "x".repeat(70), "é".repeat(70), "ab"];
 const mixed = ["a", 7, 0.5, true, null, 5n];
-const dates = (values: number[]) => values.map((time) => new Date(time));
+const dates = (values: number[]) => values.map((time) => timeOfNanos((BigInt(2 * time) * 1_000_000n) / 2n));
 const kinds: [string, Omit<Column, "name">, unknown[]][] = [
   ["integers", { holds: "scalars", values: Int32Array.from(integers) }, integers],
   ["doubles", { holds: "scalars", values: Float64Array.from(doubles) }, doubles],
@@ -46,6 +47,7 @@ const kinds: [string, Omit<Column, "name">, unknown[]][] = [
   ["times as doubles", { holds: "times", values: Float64Array.from(times) }, dates(times)],
   ["times as integers", { holds: "times", values: Int32Array.from(integers) }, dates(integers)],
   ["a dictionary of times", { holds: "times", values: times, isDictionary: true }, dates(times)],
+  ["days", { holds: "days", values: Float64Array.of(0, -86_400_000) }, [dayAt(0), dayAt(-86_400_000)]],
   ["texts", { holds: "texts", values: textsOf(strings) }, strings],
   ["strings", { holds: "scalars", values: strings }, strings],
   ["a dictionary of strings", { holds: "scalars", values: [...strings], isDictionary: true }, strings],

@@ -1,6 +1,6 @@
 /** Formats rows of user data as an aligned table. */
 import { jsonTextOf } from "@fanfold/formats";
-import { Decimal, isDateObject, visibleText } from "@fanfold/job";
+import { Decimal, isDateObject, isTemporal, visibleText } from "@fanfold/job";
 
 const cellWidthMax = 40;
 const cellWidthLeast = 10;
@@ -73,7 +73,7 @@ function linesOf(columns: readonly Column[]): readonly string[] {
 }
 
 function textOf(value: unknown): string {
-  if (value instanceof Decimal) return String(value);
+  if (value instanceof Decimal || isTemporal(value)) return String(value);
   if (isDateObject(value)) return value.toJSON()?.replace("T00:00:00.000Z", "") ?? String(value);
   return typeof value === "object" && value !== null ? jsonTextOf(value) : String(value ?? "");
 }
