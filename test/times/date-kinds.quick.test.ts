@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { addDays, format, startOfMonth } from "date-fns";
 import dayjs from "dayjs";
-import { count, csv, from, rolling, sum } from "fanfold";
+import { count, csv, from, type Rows, rolling, sum } from "fanfold";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 
 const dir = mkdtempSync(join(tmpdir(), "fanfold-dates-"));
@@ -165,7 +165,7 @@ describe("a cached call", () => {
   const cacheDir = join(dir, "cache");
   const cut = () => from([{ day: new Date("2026-03-01"), at: new Date("2026-03-01T10:00:00.123Z") }]);
   const calls: string[] = [];
-  const run = (given: ReturnType<typeof rows>, version: string) =>
+  const run = (given: Rows<{ readonly day: Date; readonly at: Date }>, version: string) =>
     given
       .mapAsync("note", async ({ at }) => calls.push(at.toJSON().slice(19)), { cache: { version } })
       .toArray({ cacheDir });

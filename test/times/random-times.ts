@@ -1,11 +1,25 @@
 /** Generates pipelines on days and times, each with the same query in SQL. The process's time zone is that of the query. */
 import { count, csv, guess, jsonLines, lag, max, min, parquet, rolling, rowNumber, sum } from "fanfold";
 import { Draws } from "../tables/draws.js";
-import type { Rows } from "../tables/random-queries.js";
 import { hourOf, instantOf, rebuilt, weekdayOf, zonedOf } from "./time-functions.js";
 
 // biome-ignore lint/suspicious/noExplicitAny: the fields and their forms are drawn
 type Row = Record<string, any>;
+type StepName =
+  | "map"
+  | "filter"
+  | "select"
+  | "withFields"
+  | "repartition"
+  | "distinct"
+  | "distinctOn"
+  | "groupBy"
+  | "joinOn"
+  | "joinAsOf"
+  | "window"
+  | "orderBy"
+  | "limit";
+type Rows = { readonly [step in StepName]: (...given: unknown[]) => Rows };
 
 /** The moments at which the clocks of Los Angeles and Lord Howe change, and a midnight in UTC. */
 const changes = ["03-08T10:00", "11-01T09:00", "04-04T15:00", "10-03T15:30", "06-01T00:00"].map((text) =>
@@ -129,7 +143,7 @@ const steps: readonly Step[] = [
   }),
   (query, draws, { name }) => {
     const [by, over] = draws.oneIn(2) ? ["day", "at"] : ["at", "day"];
-    const [field, call] = draws.oneIn(2) ? [rowNumber(), "row_number()"] : [lag("id"), "lag(id)"];
+    const [field, call] = draws.oneIn(2) ? [rowNumber(), "row_number()"] : [lag("id" as never), "lag(id)"];
     return {
       rows: query.rows.window({ by, order: [`-${over}`, "id"] }, { [name]: field }),
       sql: select(`*, ${call} OVER (PARTITION BY "${by}" ORDER BY "${over}" DESC, id) AS ${name}`, query),
