@@ -250,7 +250,7 @@ it.each([
     jsonLines({ fields: { at: "timestamp_us" } }),
     /microseconds.*1772445600000001000.*year 58136/,
   ],
-])("refuses %s in a column that cannot hold it", async (at, writer, message) => {
+])("refuses a time that its column cannot hold, case %#", async (at, writer, message) => {
   await expect(from([{ at }]).save(newPath(), writer, quiet)).rejects.toThrow(message);
 });
 
@@ -290,6 +290,25 @@ describe.each(["", "generated-code"])("text with FANFOLD_OFF=%s", (off) => {
       await lastLine(csv({ fields: { nanos: "timestamp" }, dateFormat: "d.M.yyyy H:mm:ss.SSSSSS" })),
     ).toContain(",2.3.2026 10:00:00.123456,2.3.2026 10:00:00.000001,25.10.2026 1:10:00.000000,");
   });
+});
+
+it("refuses nanoseconds as microseconds in a job of map and reduce", async () => {
+  const project = new Project().save(`export default defineJob({
+    name: "times", input: jsonLines(), output: parquet({ fields: { id: "int32", at: "timestamp_us" } }),
+    map: (row, emit) => emit(1, BigInt(row.at)) });`);
+  await project.runOn([{ at: "1772445600000001" }]);
+  await expect(project.runOn([{ at: "1772445600000001000" }])).rejects.toThrow("year 58136");
+});
+
+it("writes microseconds as text from columns too", async () => {
+  const [input, path] = [newPath(".csv"), newPath(".csv")];
+  const times = Array.from(
+    { length: 999 },
+    (_, n) => `2026-03-02T23:59:59.999${String(n + 1).padStart(3, "0")}Z`,
+  );
+  writeFileSync(input, `day,at\n${times.map((at) => `2026-03-02,${at}\n`).join("")}`);
+  await from(input, csv({ fields: { day: "date", at: "timestamp" } })).save(path);
+  expect(readFileSync(path, "utf8")).toBe(readFileSync(input, "utf8"));
 });
 
 it("names folders by days and by all digits", async () => {

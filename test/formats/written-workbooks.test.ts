@@ -127,6 +127,12 @@ describe.skipIf(!hasPython(["openpyxl"], "written workbooks"))("a written workbo
       "n:0.00123456789012345",
     ],
     [Number.NEGATIVE_INFINITY, "-Infinity", 1e300, "n:1e+300"],
+    [
+      Temporal.Instant.from("2026-03-02T10:00:00.000001Z"),
+      "2026-03-02T10:00:00.000001Z",
+      Temporal.ZonedDateTime.from("2026-10-25T02:10+01:00[Europe/Berlin]"),
+      "d:2026-10-25 01:10:00",
+    ],
     [new Date("1900-02-28"), "1900-02-28", new Date("1900-03-01"), "d:1900-03-01 00:00:00"],
     [new Date("+010000-01-01"), "+010000-01-01", new Date("9999-12-31"), "d:9999-12-31 00:00:00"],
   ])("has %s as text, with a warning, unlike a value that just fits", async (value, text, fitting, cell) => {

@@ -71,5 +71,12 @@ export { renamedFields } from "./steps/rename.js";
 export type { SortedGroups } from "./steps/sorted-groups.js";
 export { hasShares } from "./steps/split.js";
 export { fieldsOfWindow, type WindowField } from "./steps/window.js";
-export { type TimeChange, timeChangeOf, timeUnitsOf, type UnitChange, type YearCheck } from "./time-units.js";
+export {
+  type TimeChange,
+  timeChangeOf,
+  timeUnitsOf,
+  type UnitChange,
+  type YearCheck,
+  yearChecksOf,
+} from "./time-units.js";
 export { type ColumnNeeds, columnNeeds, comparedFields, type Trap, trapsOf } from "./traps.js";

@@ -30,7 +30,7 @@ export interface UnitChange {
 export interface YearCheck {
   readonly kind: "micros";
   readonly name: string;
-  /** Whether some input declares microseconds. */
+  /** Whether some input may declare microseconds. */
   readonly mayBeCopied: boolean;
 }
 
@@ -57,6 +57,11 @@ export function timeChangeOf(
   return structOf(
     declaredBy(writer).map((column) => [column.name, changeOf(types.get(column.name), column, units)]),
   );
+}
+
+/** Like `timeChangeOf`, for a job without a plan. Its times are only checked. */
+export function yearChecksOf(writer: WriterSpec): TimeChange | undefined {
+  return structOf(declaredBy(writer).map((column) => [column.name, changeOf(undefined, column, undefined)]));
 }
 
 /** Returns the unit of each field that is an exact time or an array of them, for a sink whose table declares the types. */
@@ -87,11 +92,11 @@ function declaredBy(writer: WriterSpec): readonly ColumnSpec[] {
   }));
 }
 
-/** @param units the units that the inputs declare */
+/** @param units the units that the inputs declare, if they are known */
 function changeOf(
   given: FieldType | undefined,
   declared: ColumnSpec,
-  units: readonly ExactTimeType[],
+  units: readonly ExactTimeType[] | undefined,
 ): TimeChange | undefined {
   const nested = nestingOf(declared);
   if (nested === undefined) return unitChangeOf(given, declared, units);
@@ -113,12 +118,12 @@ function changeOf(
 function unitChangeOf(
   given: FieldType | undefined,
   { name, type: to }: ColumnSpec,
-  units: readonly ExactTimeType[],
+  units: readonly ExactTimeType[] | undefined,
 ): TimeChange | undefined {
   if (!isExactTime(to) && !isDateType(to)) return undefined;
   if (to === "timestamp_us" && (given === undefined || given.type === "bigint"))
-    return { kind: "micros", name, mayBeCopied: units.includes(to) };
-  const from = given?.type ?? units.find((unit) => unit !== to);
+    return { kind: "micros", name, mayBeCopied: units?.includes(to) ?? true };
+  const from = given?.type ?? units?.find((unit) => unit !== to);
   return from === undefined || from === to || !isExactTime(from)
     ? undefined
     : { kind: "time", name, from, to, isKnown: given !== undefined };

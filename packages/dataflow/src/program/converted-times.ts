@@ -15,6 +15,7 @@ import {
   timeChangeOf,
   type UnitChange,
   type YearCheck,
+  yearChecksOf,
 } from "@fanfold/planner";
 
 type Convert = (value: unknown) => unknown;
@@ -45,6 +46,21 @@ export function timesAsWritten(pipeline: PipelineSteps, of: number, writer: Writ
       // The output reports the row.
       return row;
     }
+  };
+}
+
+/** Returns a check of the times that a job of map and reduce writes: in a value, or in a pair. Undefined if the writer needs none. */
+export function timeCheckOf(writer: WriterSpec): ((...parts: unknown[]) => void) | undefined {
+  const change = yearChecksOf(writer);
+  if (change === undefined) return undefined;
+  const check = timeConverter(change);
+  const fields = "fields" in writer ? writer.fields?.map(({ name }) => name) : undefined;
+  const names = fields ?? ("columns" in writer ? writer.columns : undefined);
+  return (...parts) => {
+    const value = parts.at(-1);
+    if (hasFields(value)) check(parts.length === 1 ? value : { key: parts[0], ...value });
+    else if (names === undefined) check({ key: parts.at(-2), value });
+    else check(Object.fromEntries(parts.flat().map((cell, index) => [names[index], cell])));
   };
 }
 

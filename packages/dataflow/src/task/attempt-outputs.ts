@@ -33,6 +33,7 @@ import {
   skippedOutputName,
 } from "@fanfold/records";
 import type { Pace } from "../pace.js";
+import { timeCheckOf } from "../program/converted-times.js";
 import type { ProgramOutputs, RowOutput } from "../program/program.js";
 
 export interface OutputFile extends SinkSummary {
@@ -96,6 +97,7 @@ export class AttemptOutputs {
   readonly #open: OpenOutput[] = [];
   readonly #named: Map<string, RowOutput> = new Map();
   #main: RecordSink | undefined;
+  #checkPair: ReturnType<typeof timeCheckOf>;
   #records: RecordSink | undefined;
   #skipped: RecordSink | undefined;
 
@@ -127,6 +129,7 @@ export class AttemptOutputs {
       else this.#openRows(name, sinks.includes(name) ? { kind: "records" } : writer, collectRecords);
     if (main === undefined || !hasPairs) return;
     this.#main = this.#openSink("part", "part", main);
+    this.#checkPair = timeCheckOf(main);
     if (collectRecords) this.#records = this.#openSink(recordsName, "records", { kind: "records" });
   }
 
@@ -177,6 +180,7 @@ export class AttemptOutputs {
   }
 
   writePair(key: unknown, value: unknown): void {
+    this.#checkPair?.(key, value);
     this.records += 1;
     this.#main!.writePair(key, value);
     if (this.#records !== undefined) this.#records.writePair(key, value);
@@ -240,8 +244,10 @@ export class AttemptOutputs {
       throw new FanfoldError("LIMIT_EXCEEDED", `more than ${namedOutputsMax} named outputs in one task`);
     }
     let sink: RecordSink | undefined;
+    const check = spec.kind === "records" ? undefined : timeCheckOf(spec);
     const output = {
       write: (value: unknown): void => {
+        check?.(value);
         sink ??= this.#openSink(name, "named", spec);
         this.records += 1;
         sink.writeValue(value);

@@ -6,11 +6,12 @@ import { msPerDay } from "./whole-days.js";
 
 const yearTenThousand = Date.UTC(10_000, 0);
 
-/** Writes a time as `toISOString()` does, and returns the position after it. Returns -1 outside the years 1970 to 9999, and for a fraction of a millisecond. */
+/** Writes a time as `toISOString()` does, and returns the position after it. Its fraction is microseconds. Returns -1 outside the years 1970 to 9999. */
 export function putTime(bytes: Uint8Array, at: number, time: number): number {
-  if (!(time >= 0 && time < yearTenThousand && Math.floor(time) === time)) return -1;
-  const days = (time / msPerDay) | 0;
-  const ms = (time - days * msPerDay) | 0;
+  if (!(time >= 0 && time < yearTenThousand)) return -1;
+  const whole = Math.floor(time);
+  const days = (whole / msPerDay) | 0;
+  const ms = (whole - days * msPerDay) | 0;
   // Howard Hinnant's `civil_from_days`: an era has 400 years, which begin in March.
   const era = ((days + 719_468) / 146_097) | 0;
   const ofEra = (days + 719_468) % 146_097;
@@ -24,7 +25,9 @@ export function putTime(bytes: Uint8Array, at: number, time: number): number {
   bytes[putDigits(bytes, at + 14, ((ms / 60_000) | 0) % 60, 2)] = 0x3a;
   bytes[putDigits(bytes, at + 17, ((ms / 1000) | 0) % 60, 2)] = 0x2e;
   bytes[putDigits(bytes, at + 20, ms % 1000, 3)] = 0x5a;
-  return at + 24;
+  if (whole === time) return at + 24;
+  bytes[putDigits(bytes, at + 23, Math.round(1000 * (time - whole)), 3)] = 0x5a;
+  return at + 27;
 }
 
 const timeBytes = Buffer.alloc(24);
