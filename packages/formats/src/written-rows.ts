@@ -2,9 +2,8 @@
 
 import { statSync } from "node:fs";
 import { type ColumnSpec, type InputRange, isExactType, type ReaderSpec } from "@fanfold/job";
-import type { ColumnType } from "./columns/column-types.js";
+import { type ColumnType, hasLeaf } from "./columns/column-types.js";
 import type { TypedColumn } from "./columns/table-schema.js";
-import { hasLeaf } from "./columns/time-types.js";
 import { fileRecords, lookIntoFile } from "./record-source.js";
 
 /** Yields the rows of a local file in batches. `columns` are the types that they will be written with. */

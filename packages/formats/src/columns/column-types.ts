@@ -107,6 +107,12 @@ export function commonType(a: ColumnType, b: ColumnType, name: string): ColumnTy
   throw unfit(name, `holds values of types ${a.kind} and ${b.kind}`);
 }
 
+/** Whether a type, or a scalar part of it, passes the test. */
+export function hasLeaf(type: ColumnType, test: (leaf: ColumnType) => boolean): boolean {
+  if (type.kind === "list") return hasLeaf(type.item, test);
+  return type.kind === "object" ? [...type.fields.values()].some((part) => hasLeaf(part, test)) : test(type);
+}
+
 export function hasVector(type: ColumnType | undefined): boolean {
   if (type?.kind === "list") return type.length !== undefined || hasVector(type.item);
   return type?.kind === "object" && [...type.fields.values()].some(hasVector);

@@ -25,6 +25,7 @@ import {
   type ColumnType,
   checkPresent,
   commonType,
+  hasLeaf,
   isList,
   LateValue,
   nestedStorer,
@@ -34,7 +35,7 @@ import {
 } from "./column-types.js";
 import { bufferFor, NestedBuffer } from "./nested-buffers.js";
 import { borrowBytes, giveBack } from "./spare-bytes.js";
-import { hasLeaf, isTimeType } from "./time-types.js";
+import { isTimeType } from "./time-types.js";
 import { OutgrownType, replacesExact, type TimeGrowth, typeHolding, withTimesOf } from "./wider-types.js";
 
 /** The tests of the values that get a buffer of their own while their type is inferred, with the type of that buffer. */
