@@ -75,7 +75,7 @@ const date = "date32[day]";
 const inMicros = ["1969-12-31 23:59:59.999999Z", "2026-03-02 10:00:00.123000Z"];
 
 describe.runIf(hasPython(["pyarrow", "deltalake"], "written times"))("with pyarrow and deltalake", () => {
-  const formats = Object.entries({ parquet, arrow });
+  const formats = Object.entries<(options?: object) => Writer>({ parquet, arrow });
 
   it.each(formats)("%s takes the type of an undeclared column from its values", async (name, format) => {
     const columns = {
