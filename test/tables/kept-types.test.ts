@@ -1,7 +1,7 @@
 /** A declared type stays until a step replaces its field. DuckDB reads the outputs. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { csv, decimal, from, jsonLines, parquet, type Rows, struct } from "fanfold";
+import { count, csv, decimal, from, jsonLines, parquet, type Rows, struct } from "fanfold";
 import { describe, expect, it } from "vitest";
 import { temporaryFolder } from "../../packages/formats/test/files.js";
 import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
@@ -109,7 +109,25 @@ describe.runIf(hasPython(["duckdb"], "kept types"))("in Parquet", () => {
       item: "STRUCT(fee DOUBLE) {'fee': 0.55}",
     });
     expect(await columnsOf(through((row) => Object.assign(row["item"]!, { more: "x" })))).toMatchObject({
-      item: "STRUCT(fee VARCHAR, more VARCHAR) {'fee': 0.5, 'more': x}",
+      item: "STRUCT(fee DECIMAL(4,1), more VARCHAR) {'fee': 0.5, 'more': x}",
+    });
+  });
+
+  it("writes the values that a helper assigns only in later rows", async () => {
+    const path = newPath(".jsonl");
+    writeFileSync(
+      path,
+      [1, 2].map((id) => `${JSON.stringify({ ...line, id, item: { at: line.at } })}\n`).join(""),
+    );
+    const change = (row: Record<string, unknown>): unknown =>
+      row["id"] === 1 || Object.assign(row, { price: "n/a", item: { ...Object(row["item"]), late: true } });
+    const declaration = { id: "int32", price: fields.price, item: struct({ at: fields.at }) } as const;
+    expect(
+      await columnsOf(from(path, jsonLines({ fields: declaration })).filter((row) => change(row) !== 0)),
+    ).toEqual({
+      id: "INTEGER 2",
+      price: "VARCHAR n/a",
+      item: `STRUCT("at" TIMESTAMP WITH TIME ZONE, late BOOLEAN) {'at': '2026-03-02 10:00:00.000001+00', 'late': true}`,
     });
   });
 
@@ -153,6 +171,12 @@ it("writes kept and assigned values as text", async () => {
     price: 1.505,
     item: { fee: 0.55 },
   });
+});
+
+it("keeps the time that a helper has put in place of a day, as the key of a pair", async () => {
+  const rows = through((row) => Object.assign(row, { day: row["day"] && new Date(1000) }));
+  const [[key]] = (await rows.keyBy("day").reduce("n", count()).toArray()) as unknown as [[Date]];
+  expect(String(key)).toBe(String(new Date(1000)));
 });
 
 describe("an exact time", () => {

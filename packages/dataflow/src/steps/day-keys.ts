@@ -1,5 +1,5 @@
 /** A day and a plain `Date` are one key, so a shuffle gives both back as a plain `Date`. These functions make it a day again. */
-import { dayAt, isDateObject } from "@fanfold/job";
+import { dayAt, isDateObject, msPerDay } from "@fanfold/job";
 import { columnsOfStep, fieldsReturnedBy, type PipelineSteps } from "@fanfold/planner";
 
 type Take<V> = (key: unknown, value: V) => void;
@@ -20,6 +20,8 @@ export function restoringDays<V>(pipeline: PipelineSteps, id: number, take: Take
   const fields = typeof step.key === "function" ? fieldsReturnedBy(step.key) : [step.key].flat();
   const areDays = fields.map((field) => days.includes(field!));
   if (!areDays.includes(true)) return take;
-  const restored = (part: unknown, n = 0): unknown => (areDays[n] ? asDay(part) : part);
+  // A helper may have given the field a time.
+  const restored = (part: unknown, n = 0): unknown =>
+    areDays[n] && isDateObject(part) && +part % msPerDay === 0 ? asDay(part) : part;
   return (key, value) => take(Array.isArray(key) ? key.map(restored) : restored(key), value);
 }

@@ -45,15 +45,17 @@ function clash(a: ColumnType, b: ColumnType): boolean {
 
 /** Whether a value has a number in place of an exact time or a decimal. A declared type would round it, or take it for its unit. */
 export function replacesExact(value: unknown, type: ColumnType): boolean {
-  if (type.minimum !== "assumed") return false;
-  const within = (part: unknown, own: ColumnType): boolean => {
-    if (own.kind === "object")
-      return isFields(part) && [...own.fields].some(([name, each]) => within(ownField(part, name), each));
-    if (own.kind !== "list") return typeof part === "number" && isExactType(own.kind);
-    const items = isFields(part) ? Object.values(part).map((each) => ({ value: each })) : part;
-    return Array.isArray(items) && items.some((item) => within(item, own.item));
-  };
-  return within(value, type);
+  return type.minimum === "assumed" && hasInexactPart(value, type);
+}
+
+function hasInexactPart(value: unknown, type: ColumnType): boolean {
+  if (type.kind === "object")
+    return (
+      isFields(value) && [...type.fields].some(([name, part]) => hasInexactPart(ownField(value, name), part))
+    );
+  if (type.kind !== "list") return typeof value === "number" && isExactType(type.kind);
+  const items = isFields(value) ? Object.values(value).map((each) => ({ value: each })) : value;
+  return Array.isArray(items) && items.some((item) => hasInexactPart(item, type.item));
 }
 
 function joined(a: ColumnType, b: ColumnType): ColumnType {
@@ -71,11 +73,27 @@ function joined(a: ColumnType, b: ColumnType): ColumnType {
   return a.kind === b.kind || holds(a, b) ? a : holds(b, a) ? b : json;
 }
 
+/** Returns an assumed type in which only the parts that do not hold the value are widened or replaced. */
+function following(type: ColumnType, value: unknown, name: string): ColumnType {
+  if (!hasInexactPart(value, type) && fits(value, type)) return type;
+  if (type.kind === "object" && isFields(value)) {
+    const fields = new Map(type.fields);
+    for (const [key, part] of Object.entries(value))
+      fields.set(key, following(fields.get(key) ?? nothing, part, name));
+    return { kind: "object", fields };
+  }
+  if (type.kind === "list" && Array.isArray(value) && !type.isMap)
+    return { kind: "list", item: value.reduce((item, each) => following(item, each, name), type.item) };
+  const own = typeOfAll([value], name);
+  return clash(type, own) ? own : joined(type, own);
+}
+
 /** Returns a guessed type that also holds this value: the same object if none is wider. */
 export function typeHolding(type: ColumnType, value: unknown, name: string): ColumnType {
   if (value === undefined || value === null) return type;
   if (type.minimum !== "empty" && !replacesExact(value, type) && fits(value, type)) return type;
-  if (type.minimum === "assumed") return widerType(type, withoutEmptyObjects(typeOfAll([value], name)));
+  if (type.minimum === "assumed")
+    return { ...withoutEmptyObjects(following(type, value, name)), minimum: "sampled" };
   const own = joined(type.minimum === "empty" ? nothing : type, narrowestOf(value, name));
   const wider: ColumnType = { ...withoutEmptyObjects(own), minimum: "sampled" };
   return isDeepStrictEqual(wider, type) ? type : wider;
