@@ -11,7 +11,7 @@ type Run = (row: Row) => unknown;
 const path = join(temporaryFolder(), "times.parquet");
 const readers = [parquet(), parquet({ fields: { a: "timestamp?", b: "timestamp?", day: "date" } })];
 const tables = (): Rows<Row>[] => readers.map((reader) => from(path, reader as never) as never);
-const [cut, text] = [new Date(0), "1970-01-01" as never];
+const [cut, text] = [new Date(0), "1970-01-01" as unknown as Date];
 
 beforeAll(async () => {
   const micros = [undefined, -1001n, -1n, 0n, 1n, 999n, 1000n, 1_772_445_600_000_001n];
@@ -48,7 +48,7 @@ it.each<Run>([
 it.each<Run>([
   (row) => [row.a > cut, row.a ? 1 : 0],
   (row) => [row.a > cut, row.a],
-  (row) => row.day + text,
+  (row) => row.day + String(text),
   (row) => row.a === row.b,
   (row) => row.a === new Date(0),
   ({ a = cut }) => String(a),

@@ -185,7 +185,8 @@ describe("an exact time", () => {
     writeFileSync(path, `at,day,ns\n${line.at},2026-03-03,${line.at}\n`);
     return from(path, csv({ fields: { at: "timestamp_us", day: "date", ns: "timestamp_ns" } }));
   };
-  type Test = (row: { at: never; day: never; ns: never }) => boolean;
+  // biome-ignore lint/suspicious/noExplicitAny: TypeScript refuses these comparisons, but node does not check types
+  type Test = (row: any) => boolean;
   const [since, sinceUs] = [new Date("2026-01-01"), 1_767_225_600_000_000n];
 
   it.each<[string, Test]>([
@@ -194,11 +195,7 @@ describe("an exact time", () => {
     ["microseconds", (row) => row.at >= since],
     ["microseconds", (row) => row.day > since && since < row.at],
   ])("is not compared with a Date: %s, %s", async (unit, test) => {
-    await expect(
-      times()
-        .filter(test as never)
-        .count(),
-    ).rejects.toMatchObject({
+    await expect(times().filter(test).count()).rejects.toMatchObject({
       code: "JOB_INVALID",
       message: expect.stringMatching(`bigint of ${unit}.*"timestamp".*"instant"`),
     });
@@ -210,7 +207,7 @@ describe("an exact time", () => {
     (row) => row.day > since && sinceUs < row.at,
     (row) => row.at >= BigInt(new Date("2026-01-01").getTime()) * 1000n,
     (row) => row.at >= +since * 1000,
-    (row) => row.at / 1000n >= (new Date("2026-01-01") as never),
+    (row) => row.at / 1000n >= new Date("2026-01-01"),
     (row) => new Date(Number(row.at / 1000n)) < row.day,
     (row) => {
       let time: unknown = row.at;
@@ -218,15 +215,11 @@ describe("an exact time", () => {
       return (time as Date) > new Date("2026-01-01");
     },
   ])("may be converted or compared in its unit: %s", async (test) => {
-    expect(
-      await times()
-        .filter(test as never)
-        .count(),
-    ).toBe(1);
+    expect(await times().filter(test).count()).toBe(1);
   });
 
   it("may be replaced by a Date in a helper", async () => {
     const rows = through((row) => Object.assign(row, { at: new Date(line.at) }));
-    expect(await rows.filter((row) => row["at"]! > new Date("2026-01-01")).count()).toBe(1);
+    expect(await rows.filter((row) => (row["at"]! as Date) > new Date("2026-01-01")).count()).toBe(1);
   });
 });
