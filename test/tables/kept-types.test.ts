@@ -207,7 +207,7 @@ describe("an exact time", () => {
     (row) => row.day > since && sinceUs < row.at,
     (row) => row.at >= BigInt(new Date("2026-01-01").getTime()) * 1000n,
     (row) => row.at >= +since * 1000,
-    (row) => row.at / 1000n >= new Date("2026-01-01"),
+    (row) => row.at / 1000n >= (new Date("2026-01-01") as never),
     (row) => new Date(Number(row.at / 1000n)) < row.day,
     (row) => {
       let time: unknown = row.at;
