@@ -7,8 +7,9 @@ import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { addDays, format, startOfMonth } from "date-fns";
 import dayjs from "dayjs";
-import { count, csv, from, type Rows, rolling, sum } from "fanfold";
+import { count, countDistinct, csv, from, pivot, type Rows, rolling, sum } from "fanfold";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { rebuilt } from "./time-functions.js";
 
 const dir = mkdtempSync(join(tmpdir(), "fanfold-dates-"));
 const path = join(dir, "rows.csv");
@@ -76,18 +77,45 @@ describe("a day", () => {
   });
 });
 
+describe("a day and a PlainDate", () => {
+  const plain = () => from(path, csv({ fields: { day: "plain_date" } }));
+
+  it("are one value in distinct, countDistinct, a map and a pivot", async () => {
+    const both = () =>
+      rows()
+        .select("day")
+        .union(plain() as never);
+    expect(await both().distinct().toArray()).toHaveLength(1);
+    const totals = both().groupBy([], {
+      days: countDistinct("day"),
+      ...pivot("day", ["2026-03-01", "2026-03-02"], count()),
+    });
+    expect(await totals.toArray()).toEqual([{ days: 1, "2026-03-01": 4, "2026-03-02": 0 }]);
+    const counts = rows()
+      .map((row) => rebuilt(row))
+      .keyBy("day")
+      .reduce("n", count())
+      .toMap("counts");
+    const found = plain().map(
+      ({ day }, side) => `${side.counts.get(day as never)} on ${[...side.counts.keys()]}`,
+      { counts },
+    );
+    expect(await found.toArray()).toEqual(["2 on 2026-03-01", "2 on 2026-03-01"]);
+  });
+});
+
 describe("a time with finer digits", () => {
-  it("keeps them in keys and sorts, and compares by its microseconds", async () => {
+  it("keeps them in keys and sorts, but is not later than a Date of its own text", async () => {
     const times = (await rows().groupBy("at", { n: count() }).orderBy("at").toArray()).map(({ at }) => at);
     expect(times.map((at) => at.toJSON())).toEqual([
       "2026-03-01T10:00:00.123456001Z",
       "2026-03-01T10:00:00.123457Z",
     ]);
     expect([
-      times[0]! < times[1]!,
+      times[1]! > new Date(times[1]!.toJSON()),
       times[0]!.getTime() % 1000,
       times[0]!.toTemporalInstant().epochNanoseconds % 1000n,
-    ]).toEqual([true, 123, 1n]);
+    ]).toEqual([false, 123, 1n]);
   });
 
   it("loses them only where a function sets its milliseconds", async () => {
@@ -154,6 +182,21 @@ describe("Temporal values", () => {
     );
     expect(await sums(london)).toEqual([1, 11, 110, 1100]);
     expect(await sums([7, 8, 9, 10].map((day) => new Date(2026, 2, day)))).toEqual([1, 11, 110, 1100]);
+  });
+
+  it("without a zone keep their clock in a writer with one", async () => {
+    const [out, at] = [join(dir, "local.csv"), Temporal.PlainDateTime.from("2026-07-01T00:30")];
+    await from([{ at }]).save(out, csv({ timeZone: "Asia/Kolkata", dateFormat: "dd.MM.yyyy HH:mm" }));
+    expect(readFileSync(out, "utf8")).toContain("01.07.2026 00:30");
+  });
+
+  it("are no range of a window, which would count only their days", async () => {
+    const range = Temporal.Duration.from("P1DT12H");
+    const run = async () =>
+      rows()
+        .window({ order: "day" }, { n: rolling(count(), { range }) })
+        .toArray();
+    await expect(run()).rejects.toThrow("cannot be a Temporal value");
   });
 
   it("are needed for the calendar day of any other time", async () => {

@@ -9,20 +9,20 @@ const folder = mkdtempSync(join(tmpdir(), "fanfold-planned-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 const options = { force: true, onWarning: () => undefined };
 
-it("warns exactly if a function has turned a day into a time", async () => {
+it("keeps a day through any function, unless that replaces it", async () => {
   type Loan = { due: Date; fee: number };
   const [input, out] = [join(folder, "loans.csv"), join(folder, "due.csv")];
   writeFileSync(input, "due,fee\n2025-07-09,3\n");
   const [loans, hasFee] = [from<Loan>(input), (loan: Loan) => loan.fee > 0];
   const chains = [
-    [loans.filter(hasFee), false],
-    [loans.filter((loan) => hasFee(loan)), true],
-    [loans.map((loan) => ({ ...loan })), true],
-    [loans.map((loan) => Object.assign(loan, { due: "soon" })), false],
+    [loans.filter(hasFee), "2025-07-09"],
+    [loans.filter((loan) => hasFee(loan)), "2025-07-09"],
+    [loans.map((loan) => ({ ...loan })), "2025-07-09"],
+    [loans.map((loan) => Object.assign(loan, { due: "soon" })), "soon"],
   ] as const;
-  for (const [chain, isTime] of chains) {
+  for (const [chain, due] of chains) {
     const { warnings } = await (chain as typeof loans).save(out, options);
-    expect([readFileSync(out, "utf8").includes("T00:00"), warnings.length]).toEqual([isTime, Number(isTime)]);
+    expect([readFileSync(out, "utf8"), warnings]).toEqual([`due,fee\n${due},3\n`, []]);
   }
 });
 

@@ -27,8 +27,9 @@ async function surveyed(extension: string, ...contents: readonly string[]) {
 
 function isSame(value: unknown, { text, meant }: Cell): boolean {
   if (value === undefined) return text === "";
-  if (value instanceof Date) return meant instanceof Date && +value === +meant;
-  if (typeof value === "bigint" && meant instanceof Date) return value === BigInt(+meant) * 1000n;
+  if (value instanceof Date && typeof meant === "bigint")
+    return value.toTemporalInstant().epochNanoseconds === meant * 1000n;
+  if (value instanceof Date) return meant instanceof Date && value.toJSON() === meant.toJSON();
   // Loose equality compares a number and a bigint exactly.
   // biome-ignore lint/suspicious/noDoubleEquals: see above
   return String(value) === text || (typeof value !== "string" && typeof meant !== "string" && value == meant);

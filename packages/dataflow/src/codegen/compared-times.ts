@@ -31,7 +31,7 @@ class TimeGetters {
   }
 
   getTime(): number {
-    return Math.floor(this.time);
+    return this.time;
   }
 
   getUTCFullYear(): number {
@@ -67,7 +67,8 @@ export function withStandIns(
     if (time === undefined || standIn === undefined || isShared()) return [name, code];
     notePath("compared-times");
     const { stored, made, missing } = time;
-    const own = standIn === "number" ? stored : `new ${bind(TimeGetters)}(${stored})`;
+    const ms = `Math.floor(${stored})`;
+    const own = standIn === "number" ? ms : `new ${bind(TimeGetters)}(${ms})`;
     return [name, `(${made} ?? (${stored} === undefined ? ${missing} : ${own}))`];
   });
 }

@@ -73,7 +73,7 @@ export interface OperatorKind<S> {
   join?(step: S, at: Place): JoinSpec;
   read?(step: S, next: Operator, at: RunningPlace): ReduceChain;
   /** Builds a side value from the pairs that were read for it. Default: the value of the only pair. */
-  value?(pairs: Pairs): unknown;
+  value?(pairs: Pairs, at: RunningPlace): unknown;
   compute?(step: S, at: RunningPlace): unknown;
 }
 

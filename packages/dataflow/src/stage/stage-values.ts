@@ -61,6 +61,6 @@ export class StageValues {
     if (kind.compute !== undefined) return kind.compute(step, this.#placeOf(id));
     const pairs = this.#pairs.get(id);
     if (pairs === undefined) throw new FanfoldError("INTERNAL", `the value of step ${id} was not received`);
-    return kind.value === undefined ? pairs[0]?.[1] : kind.value(pairs);
+    return kind.value === undefined ? pairs[0]?.[1] : kind.value(pairs, this.#placeOf(id));
   }
 }

@@ -115,7 +115,7 @@ function keyPartOf(value: unknown): unknown {
       : typeof value === "boolean" ||
         value instanceof Decimal ||
         Number.isFinite(asDate(value)?.getTime() ?? value);
-  return isKey ? value : [shortened(printRow(value)), digestOf(encodeForHash(value))];
+  return isKey ? (asDate(value) ?? value) : [shortened(printRow(value)), digestOf(encodeForHash(value))];
 }
 
 /** The round trip replaces half of a character that was cut. */

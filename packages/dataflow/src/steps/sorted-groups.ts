@@ -5,6 +5,7 @@
 import {
   asDate,
   calendarDayOf,
+  columnTimeOf,
   FanfoldError,
   fieldCode,
   finerNanosOf,
@@ -124,7 +125,8 @@ export function gapBetween(a: unknown, b: unknown): number {
 /** Returns the number of the calendar day that a value stands for; `undefined` if that depends on a zone which it lacks. */
 export function dayNumberOf(value: unknown): number | undefined {
   if ((timeKindOf(value) ?? "Instant") !== "Instant") return calendarDayOf(value as TemporalTime);
-  const ms = asDate(value)?.valueOf() ?? Number.NaN;
+  const date = asDate(value);
+  const ms = date === undefined ? Number.NaN : columnTimeOf(date);
   // A date at local midnight, as from `new Date(2026, 2, 1)`, is a day too.
   const localMs = isDateObject(value) ? ms - 60_000 * value.getTimezoneOffset() : ms;
   const midnight = [ms, localMs].find((each) => each % msPerDay === 0);

@@ -3,6 +3,7 @@ import {
   asDate,
   type ColumnSpec,
   type FieldCondition,
+  finerNanosOf,
   isDateType,
   isExactTime,
   unitsPerMs,
@@ -50,7 +51,7 @@ function constantOf({ type, value }: FieldCondition): Comparable {
 export function boundsOfValue(value: unknown): FieldBounds {
   if (value === undefined || value === null) return "none";
   const date = asDate(value);
-  if (date !== undefined) return [date.getTime(), date.valueOf()];
+  if (date !== undefined) return [date.getTime(), date.getTime() + finerNanosOf(date) / 1e6];
   return typeof value === "object" ? undefined : [value as Comparable, value as Comparable];
 }
 

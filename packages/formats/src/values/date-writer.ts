@@ -108,7 +108,9 @@ export class DateWriter {
         `${typeof value === "string" ? quotedStart(value) : (asDate(value)?.toJSON() ?? String(value))}, which is not a ${type}`,
       );
     }
-    const date = type === undefined && dateFormat === undefined ? undefined : asDate(value);
+    if (type === undefined && dateFormat === undefined) return undefined;
+    const zone = this.#timeZone === undefined || type === "date" ? undefined : ZoneOffsets.of(this.#timeZone);
+    const date = zone === undefined ? asDate(value) : zone.dateOf(value);
     return date && this.#dateText(date, name, { type, dateFormat, isMinimum });
   }
 

@@ -83,7 +83,7 @@ export class WrittenColumn {
     if (typeof value === "number") return this.#ofNumber(value);
     if (typeof value === "bigint" || value instanceof Decimal) return this.#ofDigits(String(value));
     if (typeof value !== "object") return this.#ofText(scalarText(value));
-    const date = asDate(value);
+    const date = this.#zone === undefined || type === "date" ? asDate(value) : this.#zone.dateOf(value);
     if (date !== undefined) return this.#ofDate(date);
     return this.#ofText(simpleTextOf(value) ?? jsonTextOf(value));
   }

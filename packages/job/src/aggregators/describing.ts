@@ -4,7 +4,7 @@ import { FanfoldError } from "../errors/fanfold-error.js";
 import { savedForm } from "../saved-form.js";
 import { isObject } from "../values/built-in-values.js";
 import { copyOf } from "../values/copy-of.js";
-import { msPerDay } from "../values/dates.js";
+import { columnTimeOf, msPerDay } from "../values/dates.js";
 import { Decimal } from "../values/decimal.js";
 import type { Key } from "../values/key.js";
 import { compareKeys, isMissing, keyTypeOf } from "../values/key-order.js";
@@ -131,7 +131,7 @@ function add(tally: Tally, value: unknown): void {
 }
 
 function typeOf(value: unknown): string {
-  if (isDateObject(value)) return value.valueOf() % msPerDay === 0 ? "date" : "timestamp";
+  if (isDateObject(value)) return columnTimeOf(value) % msPerDay === 0 ? "date" : "timestamp";
   const kind = timeKindOf(value);
   if (kind !== undefined) return kind === "PlainDate" ? "plain_date" : kind === "Instant" ? "instant" : kind;
   const type = keyTypeOf(value) ?? (ArrayBuffer.isView(value) ? "list" : "object");

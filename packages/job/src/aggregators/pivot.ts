@@ -1,6 +1,7 @@
 /** `pivot`: one aggregator for each listed value of a field. */
 
 import { FanfoldError } from "../errors/fanfold-error.js";
+import { asDate, type TemporalTime } from "../values/temporal.js";
 import type { Aggregator, FieldOf, Missing, WithField } from "./aggregator.js";
 import { aggregatorSignature, type RowAggregator, savedOf, takenOf } from "./composition.js";
 import type { NotesOf } from "./row-results.js";
@@ -10,7 +11,7 @@ type Label = string | number;
 
 /**
  * Returns one aggregator per listed value, named after it. Each aggregates the rows whose field has that
- * value; other rows are ignored. Pass the result to `groupBy` or `all`, or spread it among other aggregators.
+ * value; other rows are ignored. List days as text, such as `"2026-03-02"`. Pass the result to `groupBy` or `all`, or spread it among other aggregators.
  *
  * @throws `JOB_INVALID` unless the values are a list of strings or numbers.
  *
@@ -19,7 +20,7 @@ type Label = string | number;
  * // { day: 1, a: 2, b: 5 }, { day: 2, a: 8, b: 0 }
  */
 export function pivot<T, const V extends Label, R>(
-  field: NoInfer<FieldOf<T, Label | bigint>>,
+  field: NoInfer<FieldOf<T, Label | bigint | Date | TemporalTime>>,
   values: readonly V[],
   by: Aggregator<T, R>,
 ): Record<V, Aggregator<T, R>>;
@@ -27,7 +28,7 @@ export function pivot<F extends string, T, const V extends Label, R, A = unknown
   field: F,
   values: readonly V[],
   by: Aggregator<T, R> & A,
-): Record<V, Aggregator<T & WithField<F, Label | bigint | Missing>, R> & NotesOf<A>>;
+): Record<V, Aggregator<T & WithField<F, Label | bigint | Date | TemporalTime | Missing>, R> & NotesOf<A>>;
 export function pivot(
   field: string,
   values: readonly Label[],
@@ -50,9 +51,14 @@ export function pivot(
 
 function ofRowsWith(field: string, value: Label, by: Aggregator<unknown, unknown>): RowAggregator<unknown> {
   const asBigint = Number.isInteger(value) ? BigInt(value) : value;
+  const dayMs = /^\d{4}-\d\d-\d\d$/.test(String(value)) ? Date.parse(String(value)) : undefined;
   const has = (row: unknown): boolean => {
     const own = takenOf(row, field);
-    return own === value || own === asBigint;
+    return (
+      own === value ||
+      own === asBigint ||
+      (typeof own === "object" && dayMs !== undefined && asDate(own)?.getTime() === dayMs)
+    );
   };
   const ifChosen =
     (add: typeof by.add): typeof by.add =>

@@ -1,5 +1,7 @@
 /** Finds the offsets from UTC of local times. Temporal takes microseconds for each, so they are cached. */
+
 import { msPerDay } from "../values/dates.js";
+import { asDate, timeKindOf } from "../values/temporal.js";
 import { formatInvalid } from "./format-invalid.js";
 
 const msPerMinute = 60_000;
@@ -15,6 +17,15 @@ export class ZoneOffsets {
 
   private constructor(zone: string) {
     this.#zone = zone;
+  }
+
+  /** Like `asDate`, but a `PlainDateTime` is local in this zone. */
+  dateOf(value: unknown): Date | undefined {
+    return asDate(
+      timeKindOf(value) === "PlainDateTime"
+        ? (value as Temporal.PlainDateTime).toZonedDateTime(this.#zone)
+        : value,
+    );
   }
 
   /** Returns undefined for an unknown zone. */

@@ -55,7 +55,10 @@ class Day extends RealDate {
   }
 }
 
-/** `getTime()` gives whole milliseconds. `<` and `-` also see the microseconds, and the text has all digits. */
+/**
+ * Its text has all digits, but `getTime()` and operators see whole milliseconds. A program can then compare it with a `Date` that
+ * it has made from that text, as for the time up to which it has loaded.
+ */
 class FineTime extends RealDate {
   #nanos: number;
 
@@ -70,10 +73,6 @@ class FineTime extends RealDate {
 
   set [finerMark](nanos: number) {
     this.#nanos = nanos;
-  }
-
-  override valueOf(): number {
-    return this.getTime() + this.#nanos / nanosPerMs;
   }
 
   override toISOString(): string {

@@ -91,7 +91,7 @@ export type OnUnreadable = (className: string, isBlank: boolean) => void;
 const hiddenLevels = 3;
 
 /**
- * Returns a primitive that is equal (SameValueZero) for equal values. Keys are equal as in a shuffle; objects, maps and sets are equal if
+ * Returns a primitive that is equal (SameValueZero) for equal values. Keys are equal as in a shuffle, and times if their instants are; objects, maps and sets are equal if
  * their contents are. A field that is `null` equals one that is absent.
  *
  * @param onUnreadable if given, the hidden state of class instances counts too
@@ -109,6 +109,7 @@ function canonicalText(value: unknown, report?: OnUnreadable, levels = 0, isWhol
   if (typeof value !== "object") return `${typeof value}:${String(value)};`;
   if (isDateObject(value))
     return `d${value.getTime()}${finerNanosOf(value) ? `.${finerNanosOf(value)}` : ""};`;
+  if (timeKindOf(value)) return canonicalText(asDate(value));
   if (value instanceof Decimal) return `m${shortestText(value)};`;
   if (Array.isArray(value)) return `[${textsOf(value, report, levels).join("")}]`;
   if (isMapObject(value) || isSetObject(value))
@@ -119,8 +120,7 @@ function canonicalText(value: unknown, report?: OnUnreadable, levels = 0, isWhol
   if (ArrayBuffer.isView(value))
     return `b${new Uint8Array(value.buffer, value.byteOffset, value.byteLength).join()};`;
   if (isOfBuiltIn(value, RegExp) || isErrorObject(value)) return `e${canonicalText(String(value))}`;
-  // This is the text of its hidden state, on which the branches of `split` depend.
-  if (isTemporal(value)) return `{#${canonicalText([String(value)])}}`;
+  if (isTemporal(value)) return hiddenTemporalText(value);
   let text = "{";
   for (const { name, head } of sortedFields(Object.keys(value))) {
     const field = (value as Readonly<Record<string, unknown>>)[name];
@@ -132,6 +132,11 @@ function canonicalText(value: unknown, report?: OnUnreadable, levels = 0, isWhol
   if (!state.isComplete || hidden === "")
     report!(state.className, isWhole && state.parts.length === 0 && Object.keys(value).length === 0);
   return `${text}${hidden}}`;
+}
+
+/** The branches of `split` depend on this text. */
+export function hiddenTemporalText(value: object): string {
+  return `{#${canonicalText([String(value)])}}`;
 }
 
 function textsOf(values: readonly unknown[], report: OnUnreadable | undefined, levels: number): string[] {

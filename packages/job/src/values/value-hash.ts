@@ -2,7 +2,7 @@
 
 import { Decimal, shortestText } from "./decimal.js";
 import { hiddenStateOf } from "./hidden-state.js";
-import { identityOf } from "./key-order.js";
+import { hiddenTemporalText, identityOf } from "./key-order.js";
 import { isByteArray, isDateObject, isMapObject, isOfBuiltIn, isSetObject } from "./realms.js";
 import { isTemporal } from "./temporal.js";
 
@@ -116,7 +116,8 @@ export function wholeHasher(
       if (own === undefined) return undefined;
       hash = mixBits(hash, own);
     }
-    if (hasHiddenParts(value)) hash = ofText(String(identityOf(value, () => undefined)), hash);
+    if (isTemporal(value)) hash = ofText(`\u0000${hiddenTemporalText(value)}`, hash);
+    else if (hasHiddenParts(value)) hash = ofText(String(identityOf(value, () => undefined)), hash);
     if (isConstant && parts - before >= tablePartsMin) tables.set(value, hash);
     return hash;
   };

@@ -2,7 +2,7 @@
  * Computes operators and built-in functions on constants, for `plan-constants.ts`. Each is the same on every machine, so
  * none reads the clock or uses the local time zone. `undefined` means that a result is not known.
  */
-import { finerNanosOf, isDateObject, timeKindOf } from "@fanfold/job";
+import { isDateObject, timeKindOf } from "@fanfold/job";
 
 /**
  * Matches a date, or a time with a zone. Other texts mean a time in the local zone, which may differ between
@@ -23,11 +23,6 @@ export function isScalar(value: unknown): value is string | number {
   return typeof value === "string" || typeof value === "number";
 }
 
-/** Returns the number that operators see: the milliseconds, with any finer digits as the fraction. */
-export function numberOfDate(date: Date): number {
-  return date.getTime() + finerNanosOf(date) / 1e6;
-}
-
 /** Converts a constant as `Temporal.Instant.from` or `Temporal.PlainDate.from` does, and as their other functions do with an argument. */
 export function temporalFrom(kind: "Instant" | "PlainDate", value: unknown): unknown {
   if (typeof value !== "string" && timeKindOf(value) === undefined) return undefined;
@@ -41,7 +36,7 @@ export function temporalFrom(kind: "Instant" | "PlainDate", value: unknown): unk
 export function computed(operator: string, left: unknown, right: unknown): unknown {
   if (operator === "+")
     return isScalar(left) && isScalar(right) ? (left as string) + (right as string) : undefined;
-  const [a, b] = [left, right].map((each) => (isDateObject(each) ? numberOfDate(each) : each));
+  const [a, b] = [left, right].map((each) => (isDateObject(each) ? each.getTime() : each));
   if (typeof a !== "number" || typeof b !== "number") return undefined;
   return { "-": a - b, "*": a * b, "/": a / b, "%": a % b }[operator];
 }

@@ -14,7 +14,7 @@ import {
   isExactTime,
   timeKindOf,
 } from "@fanfold/job";
-import { numberOfDate, temporalFrom } from "./constant-calls.js";
+import { temporalFrom } from "./constant-calls.js";
 import { type ResolvedFunction, timeReceiver } from "./plan-constants.js";
 import { type AnyNode, type FunctionNode, nameOf, sourceOf } from "./syntax-tree.js";
 
@@ -117,7 +117,7 @@ class Terms {
     if (is === undefined) return undefined;
     const [field, given] = [this.#fieldOf(sides[at]!)!, this.#filter.evaluate(sides[1 - at]!)];
     const type = typeOf(field, given);
-    const value = String(isDateObject(given) ? numberOfDate(given) : given);
+    const value = String(isDateObject(given) ? given.getTime() : given);
     return type && { field: field.name, is, type, value };
   }
 
@@ -192,7 +192,12 @@ interface TemporalCall {
 function temporalCondition({ field, constant }: TemporalCall, given: Comparison): FieldCondition {
   const isExact = field.type === "date" || (given === "<" && finerNanosOf(constant) === 0);
   const is = isExact ? given : given === "<" ? "<=" : given === ">" ? ">=" : given;
-  return { field: field.name, is, type: "time", value: String(numberOfDate(constant)) };
+  return {
+    field: field.name,
+    is,
+    type: "time",
+    value: String(constant.getTime() + finerNanosOf(constant) / 1e6),
+  };
 }
 
 /**

@@ -2,6 +2,7 @@ import {
   type Aggregator,
   aggregatorSignature,
   fieldsTakenBy,
+  temporalKindOf,
   type Warning,
   type WindowCall,
 } from "@fanfold/job";
@@ -115,6 +116,10 @@ function rollingOf(by: AnyAggregator, last: unknown, order: readonly string[]): 
   if (later) throw new StepMistake("rolling() takes following only with rows, and not with a range");
   if (order.length !== 1) throw new StepMistake("rolling() with a range needs an order of exactly one field");
   if (typeof range === "object") {
+    if (temporalKindOf(range))
+      throw new StepMistake(
+        'the range of rolling() cannot be a Temporal value; write { days: 7 }, or a time such as "36h"',
+      );
     const { days } = fieldsOf<{ days: 0 }>("the range of rolling()", range, { days: [] });
     return {
       type: "lastRange",

@@ -406,8 +406,10 @@ function unsupported(what: string, path: readonly number[]): FanfoldError {
   const subject = `a key cannot be ${where === "" ? what : `a tuple with ${what}${place}`}`;
   const advice = what.endsWith(" Promise")
     ? "is an await missing?"
-    : what === "undefined"
-      ? "if the field is optional, write `?? null` after it, or drop such rows with filter(); if not, check its name"
-      : "keys must be null, booleans, numbers, bigints, strings, bytes, valid dates, and tuples of those";
+    : /class (?:Plain\w+|Duration)$/.test(what)
+      ? "use its text, String(value), which sorts rightly for months and times of day"
+      : what === "undefined"
+        ? "if the field is optional, write `?? null` after it, or drop such rows with filter(); if not, check its name"
+        : "keys must be null, booleans, numbers, bigints, strings, bytes, valid dates, and tuples of those";
   return new FanfoldError("KEY_UNSUPPORTED", `${subject}: ${advice}`, { details: { what, where } });
 }

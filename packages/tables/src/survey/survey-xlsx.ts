@@ -10,7 +10,15 @@ import {
   msPerDay,
   quotedStart,
 } from "@fanfold/formats";
-import { dayAt, guessCall, type InputRange, isDateObject, isDayObject, type XlsxOptions } from "@fanfold/job";
+import {
+  columnTimeOf,
+  dayAt,
+  guessCall,
+  type InputRange,
+  isDateObject,
+  isDayObject,
+  type XlsxOptions,
+} from "@fanfold/job";
 import { fieldOf } from "./cell-types.js";
 import { noted, repeated, textOf, warning } from "./notes.js";
 import {
@@ -120,7 +128,9 @@ class Tally {
   #kindOf(value: unknown): Kind {
     if (typeof value === "number") return value === (value | 0) ? "int32" : "number";
     if (isDateObject(value))
-      return (this.#isZoned ? isDayObject(value) : value.valueOf() % msPerDay === 0) ? "date" : "timestamp";
+      return (this.#isZoned ? isDayObject(value) : columnTimeOf(value) % msPerDay === 0)
+        ? "date"
+        : "timestamp";
     if (typeof value !== "string") return "boolean";
     if (isMissingCell(value)) return "mark";
     const time = this.#pattern === undefined ? undefined : DatePattern.of(this.#pattern).read(value.trim());
