@@ -190,6 +190,13 @@ describe("Temporal values", () => {
     expect(readFileSync(out, "utf8")).toContain("01.07.2026 00:30");
   });
 
+  it("show their text in the error for a row", async () => {
+    const failing = from([{ day: Temporal.PlainDate.from("2026-03-01") }])
+      .orderBy("day")
+      .map((row) => row.day.with({}));
+    await expect(failing.toArray()).rejects.toThrow("{ day: 2026-03-01 }");
+  });
+
   it("are no range of a window, which would count only their days", async () => {
     const range = Temporal.Duration.from("P1DT12H");
     const run = async () =>

@@ -6,6 +6,7 @@ import {
   describeThrown,
   type ErrorDetails,
   FanfoldError,
+  hasFields,
   isByteArray,
   isDateObject,
   isTemporal,
@@ -119,9 +120,17 @@ export function shownForm(row: unknown): unknown {
   }
 }
 
+/** Node prints a Temporal value as an empty object. */
+function withTemporalTexts(row: unknown): unknown {
+  const shown = (value: unknown): unknown =>
+    isTemporal(value) ? { [inspect.custom]: () => String(value) } : value;
+  if (!hasFields(row) || !Object.values(row).some(isTemporal)) return shown(row);
+  return Object.fromEntries(Object.entries(row).map(([name, value]) => [name, shown(value)]));
+}
+
 /** Returns the beginning of a row for messages. */
 export function printRow(row: unknown): string {
-  return inspect(withoutHoistedFields(shownForm(row)), {
+  return inspect(withTemporalTexts(withoutHoistedFields(shownForm(row))), {
     breakLength: Number.POSITIVE_INFINITY,
     compact: true,
   }).slice(0, 2 * printedMax);

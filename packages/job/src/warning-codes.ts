@@ -49,7 +49,7 @@ export const doubtCodes: Readonly<Record<DoubtCode, Explanation>> = {
   ],
   NUMBER_AMBIGUOUS: [
     "A cell such as `1.500`, `1.10` or `007` may be another number, or no number.",
-    'Give the option `decimal`, or declare the field as `"string"`. For a Temporal value, use `equals()`.',
+    'Give the option `decimal`, or declare the field as `"string"`.',
   ],
   DATE_AMBIGUOUS: [
     "The order of day and month, the century, the calendar or the time zone of a date is unclear.",
