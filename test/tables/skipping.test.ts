@@ -83,7 +83,7 @@ describe("the conditions of a filter", () => {
     ["const d = twoBack(params.day);", "(r) => r.day >= d", "day >= 2026-02-27T00:00:00.000Z"],
     ["const { day = 'x' } = params;", "(r) => r.text === day.replace(/-/g, '')", 'text === "20260301"'],
     ["", "(r) => r.n === Number(params.day.split('-')[1]) + 1", "n === 4"],
-    ["", "(r) => r.at < params.fine", "at < 2026-03-01T10:00:00.000002Z"],
+    ["", "(r) => r.at < params.fine", "at < 2026-03-01T10:00:00.000Z"],
     [
       "",
       "(r) => Temporal.Instant.compare(r.instant, params.since) >= 0",
