@@ -94,11 +94,12 @@ const steps: readonly Step[] = [
   (query, draws) => {
     const since = timeOf(draws, false);
     const date = new Date(since.epochMilliseconds);
-    const isLater = (row: Row): boolean =>
-      row["at"] instanceof Date
-        ? row["at"] > date
-        : Temporal.Instant.compare(instantOf(row["at"]), since) > 0;
-    return { rows: query.rows.filter(isLater), sql: select("*", query, `WHERE "at" > '${since}'`) };
+    const orderOf = (row: Row): number => Temporal.Instant.compare(instantOf(row["at"]), since);
+    // Operators see the whole milliseconds of a Date, so only `>=` is exact for one.
+    const [sign, keeps] = draws.oneIn(2)
+      ? [">", (row: Row) => orderOf(row) > 0]
+      : [">=", (row: Row) => (row["at"] instanceof Date ? row["at"] >= date : orderOf(row) >= 0)];
+    return { rows: query.rows.filter(keeps), sql: select("*", query, `WHERE "at" ${sign} '${since}'`) };
   },
   (query, draws, { name }) => {
     const [key, other] = draws.oneIn(2) ? ["day", "at"] : ["at", "day"];

@@ -62,11 +62,13 @@ export default definePipeline({
         csv: trades.write(csv({ delimiter: ";", decimal: "," })),
         json: trades,
       };
-    // After a flatMap, writers infer the types as releases do for all rows.
+    // After a flatMap, and with plain Dates, writers infer the types as releases do for all rows.
     const rows =
       form === "typed"
         ? sales
-        : sales.flatMap((row) => [{ ...row, id: form === "halved" ? row.id / 2 : row.id }]);
+        : sales.flatMap((row) => [
+            { ...row, day: new Date(row.day), id: form === "halved" ? row.id / 2 : row.id },
+          ]);
     return {
       parquet: rows.write(parquet()),
       arrow: rows.write(arrow()),

@@ -15,7 +15,14 @@ import { warnOnce } from "../reader-warning.js";
 import { isFields } from "../values/json-text.js";
 import { WriterMemory } from "../writer-memory.js";
 import type { ColumnBuffer } from "./column-buffers.js";
-import { declaredType, formatNameOf, LateValue, lacksType, namingFormat } from "./column-types.js";
+import {
+  type ColumnType,
+  declaredType,
+  formatNameOf,
+  LateValue,
+  lacksType,
+  namingFormat,
+} from "./column-types.js";
 import { OutputColumn } from "./output-column.js";
 import { pairCells, valueCells } from "./row-cells.js";
 import { RowGroup } from "./row-group.js";
@@ -102,7 +109,7 @@ export class TableSink implements RecordSink {
     this.#endsInList = endsInList(fields ?? []);
     const [planned, growths] = [plannedTypes(spec), timeGrowths(spec)];
     const specs = new Map<string, Omit<ColumnSpec, "type">>(fields?.map((field) => [field.name, field]));
-    const columnOf = (name: string, type = planned.get(name)): OutputColumn =>
+    const columnOf = (name: string, type: ColumnType | undefined): OutputColumn =>
       new OutputColumn(specs.get(name) ?? { name, isOptional: true }, type, growths.get(name));
     const types = new Map(fields?.map((field) => [field.name, declaredType(field)]));
     for (const { name, type } of spec.columnTypes ?? []) types.set(name, type);
@@ -113,7 +120,7 @@ export class TableSink implements RecordSink {
       types.set(name, spec.widened?.get(name) ?? (isOpen ? undefined : type));
     }
     const columns = [...types].map(([name, type]) => columnOf(name, type));
-    this.#group = new RowGroup(columns, this.#names, columnOf);
+    this.#group = new RowGroup(columns, this.#names, (name) => columnOf(name, planned.get(name)));
     this.#file = new OutputFile(path);
     this.#spill = new SpillFile(() => dirname(path));
     this.#memory = new WriterMemory(memory);
