@@ -432,6 +432,7 @@ export {
   withHiddenFields,
 } from "./transactional-sink.js";
 export { serveStoredBundles } from "./upgrade-bundles.js";
+export { hasPlainDays, needsPlainDays, setPlainDays } from "./upgrade-days.js";
 export { skippedFor } from "./upgrade-sinks.js";
 export { type StoredWarning, warningOf } from "./upgrade-warnings.js";
 export * from "./values/exports.js";

@@ -1,5 +1,5 @@
 /** Generates the code that adds a row to its group, without creating an object for the row or its key. */
-import { type AggregatorPart, isDayObject } from "@fanfold/job";
+import { type AggregatorPart, hasPlainDays, isDayObject } from "@fanfold/job";
 import { type PartialGroups, takenCode } from "../aggregate/partial-groups.js";
 import { memoCode } from "./dictionary-memo.js";
 import { EncodingCode } from "./encoding-code.js";
@@ -63,7 +63,7 @@ function isNullOrDayCode({ code: value, isScalar, source }: Cell, code: Code): s
   if (source === undefined) return general;
   const { values, index, kind, unless = "false" } = source;
   if (kind.holds === "texts") return kind.hasNulls === true ? `${index} >= ${values}.length` : "false";
-  if (kind.holds !== "days") return general;
+  if (kind.holds !== "days" || hasPlainDays()) return general;
   return `(${unless} ? ${general} : ${kind.hasNulls === true} || ${values}[${index}] !== undefined)`;
 }
 

@@ -8,6 +8,7 @@ import {
   Decimal,
   digitsOf,
   fieldsTakenBy,
+  hasPlainDays,
   isComposition,
   isDecimalType,
   keyBy,
@@ -212,7 +213,7 @@ function aggregatorOf({ of, fields, aggregators }: Step, { id, pipeline, stage }
     ]),
   );
   const hasMissingKeys =
-    fields.some((field) => ["date", "any"].includes(types.get(field) ?? "any")) ||
+    (!hasPlainDays() && fields.some((field) => ["date", "any"].includes(types.get(field) ?? "any"))) ||
     (fields.some((field) => schema?.get(field)?.isOptional !== false) &&
       !hasSampledKeys(pipeline, of, fields));
   const canMerge = stage.merges?.includes(id) === true;

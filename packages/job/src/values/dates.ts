@@ -3,6 +3,7 @@
  * as their constructor, so that tests and libraries take them for one. A job's bundle has its own copy of these classes, so
  * their instances are recognized by marks.
  */
+import { hasPlainDays } from "../upgrade-days.js";
 import { dateKindMark, isDateObject, RealDate } from "./realms.js";
 
 export const msPerDay = 86_400_000;
@@ -100,7 +101,7 @@ class FineTime extends RealDate {
 }
 
 export function dayAt(ms: number): Date {
-  return new Day(ms);
+  return hasPlainDays() ? new Date(ms) : new Day(ms);
 }
 
 /** @param nanos the nanoseconds after `ms`, from 0 to 999,999 */

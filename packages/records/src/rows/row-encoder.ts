@@ -2,7 +2,7 @@
  * Encodes a row from its columns, with the bytes that `ValueEncoder` gives its object. It is one loop for all rows, because
  * generated code for a wide row takes longer to compile than to run.
  */
-import { generated, literalCode } from "@fanfold/job";
+import { generated, hasPlainDays, literalCode } from "@fanfold/job";
 import { putInteger, putNumber } from "../codec/number-values.js";
 import { partBytesMax, putText, putValue } from "../codec/short-parts.js";
 import { copyWords, Utf8Texts, viewOf } from "../codec/utf8-texts.js";
@@ -140,7 +140,11 @@ function putDoubleAt(bytes: Buffer, view: DataView, at: number, field: Field, in
   const isUsual = field.isTime ? Math.abs(value) <= 8.64e15 : !Number.isNaN(value);
   if (!isUsual || Object.is(value, -0)) return putAny(bytes, view, at, valueAt(field.column, index));
   if (!field.isTime && (value | 0) === value) return putInteger(bytes, at, value | 0);
-  bytes[at] = !field.isTime ? valueDouble : field.column.holds === "days" ? valueDay : valueDate;
+  bytes[at] = !field.isTime
+    ? valueDouble
+    : field.column.holds === "days" && !hasPlainDays()
+      ? valueDay
+      : valueDate;
   view.setFloat64(at + 1, value, true);
   return at + 9;
 }

@@ -12,7 +12,9 @@ import {
   isPipeline,
   isPromiseObject,
   missingModuleAdvice,
+  needsPlainDays,
   type SchemaIssue,
+  setPlainDays,
   warnJob,
 } from "@fanfold/job";
 import { type LocatedBundle, withOwnPackages } from "./worker-packages.js";
@@ -22,16 +24,20 @@ const locatedBundles = new Map<string, LocatedBundle>();
 const queries = new Map<string, string>();
 /** The bundles whose module without a query belongs to a job. */
 const taken = new Set<string>();
+const plainDays = new Map<string, boolean>();
 
 /**
  * Returns a job's definition. The first job gets the module that was preloaded. In a process that jobs share, each
  * later one evaluates the module anew.
  */
-export function loadForJob(
+export async function loadForJob(
   bundlePath: string,
   jobFile: string,
   jobStart?: string,
 ): Promise<AnyJob | AnyPipeline> {
+  setPlainDays(
+    plainDays.getOrInsertComputed(bundlePath, (path) => needsPlainDays(readFileSync(path, "latin1"))),
+  );
   if (jobStart === undefined) return loadDefinition(bundlePath, jobFile);
   const name = `${jobStart} ${bundlePath}`;
   if (!queries.has(name)) queries.set(name, taken.has(bundlePath) ? `?job=${queries.size}` : "");
