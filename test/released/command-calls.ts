@@ -23,7 +23,13 @@ async function otherProgramsFile(kind: keyof typeof columns, extension: string):
     name: `the first look at ${name}`,
     isBreadth: !["plain.csv", "exact.parquet", "nested.json"].includes(name),
     files,
-    steps: [...looksAt(name), { run: first, mayFail: kind === "nested" }],
+    // A "timestamp" keeps all digits, so a text file needs no bigint.
+    steps: [
+      ...looksAt(name).map((step) =>
+        extension === "parquet" ? step : { ...step, renamed: ["timestamp_us", "timestamp"] as const },
+      ),
+      { run: first, mayFail: kind === "nested" },
+    ],
   };
 }
 

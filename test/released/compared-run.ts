@@ -12,6 +12,8 @@ import { lockFolder } from "./lock-folder.js";
 import { UserProject } from "./user-project.js";
 
 export interface Step {
+  /** A change that the changelog lists: a text in what the release prints, and the text that is printed now. */
+  readonly renamed?: readonly [string, string];
   readonly run: string;
   /** Unset if the commands print for people, whose wording may change. */
   readonly prints?: Likeness;
@@ -141,13 +143,14 @@ async function runOnCluster(steps: readonly Step[], project: UserProject): Promi
 }
 
 function compareSteps(steps: readonly Step[], old: readonly Finished[], now: readonly Finished[]): string[] {
-  return steps.flatMap(({ run, prints, mayFail }, index) => {
+  return steps.flatMap(({ run, prints, mayFail, renamed }, index) => {
     const [before, after] = [old[index]!, now[index]!];
     if (before.exitCode !== 0)
       return mayFail ? [] : `${run}: fails on the release: ${before.stderr || before.stdout}`;
     if (after.exitCode !== 0) return `${run}: exits with ${after.exitCode}: ${after.stderr || after.stdout}`;
+    const expected = renamed ? before.stdout.replaceAll(...renamed) : before.stdout;
     return prints
-      ? differences(masked(before.stdout), masked(after.stdout), prints).map((text) => `${run}: ${text}`)
+      ? differences(masked(expected), masked(after.stdout), prints).map((text) => `${run}: ${text}`)
       : [];
   });
 }

@@ -35,6 +35,8 @@ function parsed(text: string): unknown {
 const typeOf = (value: unknown): string =>
   value === null ? "null" : Array.isArray(value) ? "array" : typeof value;
 
+const withoutComments = (code: unknown): string => String(code).replaceAll(/, \/\/ .*/g, ",");
+
 function changed(where: string, before: unknown, after: unknown): string {
   const [old, now] = [before, after].map((value) => JSON.stringify(value)?.slice(0, 200) ?? "missing");
   return `${where} was ${old}, and is ${now}`;
@@ -42,7 +44,10 @@ function changed(where: string, before: unknown, after: unknown): string {
 
 function ofValues(before: unknown, after: unknown, path: string, likeness: Likeness): string[] {
   const different = [changed(path || "the answer", before, after)];
+  // The note on a field is a remark for people, also as a comment in the code of a reader.
+  if (/^\.fields\[\d+\]\.note$/.test(path)) return [];
   if (typeOf(before) !== typeOf(after)) return different;
+  if (path === ".code" && withoutComments(before) === withoutComments(after)) return [];
   if (remarks.test(path)) return [];
   if (Array.isArray(before) && Array.isArray(after)) {
     if (likeness === "answer" ? before.length !== after.length : before.length > 0 && after.length === 0)
