@@ -1,3 +1,4 @@
+import { columnTimeOf } from "@fanfold/job";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { dateValue } from "../src/values/date-values.js";
@@ -33,6 +34,8 @@ test("a damaged time is left to the general parser, or has that parser's value",
           for (const type of ["date", "timestamp"] as const) {
             const time = read(text, type !== "date");
             if (!Number.isNaN(time))
-              expect(dateValue(text, { name: "at", type, isOptional: false })?.valueOf(), text).toBe(time);
+              expect(columnTimeOf(dateValue(text, { name: "at", type, isOptional: false })!), text).toBe(
+                time,
+              );
           }
 });
