@@ -11,7 +11,7 @@ import { kindOf } from "./steps/known-steps.js";
 import { rowFunctionsOf } from "./traced-rows.js";
 import { subjectOf } from "./traps.js";
 
-/** A variable may hold the field or a `Date` that is made from it, so any other use leaves doubt about what is compared. */
+/** A variable may hold the field or a `Date` that is made from it, so after any other use the operands are unknown. */
 const plainUse = /^(?:<|===?|\?\?|omit|result|tested result)$/;
 
 export interface ComparedUnit {
@@ -49,7 +49,7 @@ export function comparedUnits(pipeline: PipelineSteps): readonly ComparedUnit[] 
 }
 
 /** Returns the exact times that a filter compares with a variable, if a task may call it to find out whether that is a `Date`. */
-export function doubtfulUnits(pipeline: PipelineSteps, id: number): readonly ComparedUnit[] {
+export function unitsToProbe(pipeline: PipelineSteps, id: number): readonly ComparedUnit[] {
   const [{ code, sites }, step] = [pipeline, pipeline.steps[id]!];
   if (step.type !== "filter" || !readsExactTimes(pipeline)) return [];
   if (!cannot(code.effectsOf(step.run, "all"), "acts", "modifies")) return [];

@@ -22,7 +22,7 @@ export {
 export { ChainPipeline, undatedName } from "./chain/chain-pipeline.js";
 export { checkRounds } from "./check-rounds.js";
 export { columnsOfStep, typesOfAll } from "./column-types.js";
-export { type ComparedUnit, doubtfulUnits } from "./compared-units.js";
+export { type ComparedUnit, unitsToProbe } from "./compared-units.js";
 export type { Effects } from "./effects/effects.js";
 export { rightField } from "./effects/field-uses.js";
 export { codeOf, noteBundle } from "./effects/job-code.js";

@@ -15,17 +15,17 @@ export class UnitProbe {
   /** Whether rows must still be passed to `see`. */
   isOpen = true;
   readonly #keeps: (row: Row) => unknown;
-  #doubts: readonly ComparedUnit[];
+  #suspects: readonly ComparedUnit[];
   #rows = 0;
 
-  constructor(doubts: readonly ComparedUnit[], keeps: (row: Row) => unknown) {
-    this.#doubts = doubts;
+  constructor(suspects: readonly ComparedUnit[], keeps: (row: Row) => unknown) {
+    this.#suspects = suspects;
     this.#keeps = keeps;
   }
 
   /** @throws `JOB_INVALID` */
   see(row: Row): void {
-    this.#doubts = this.#doubts.filter(({ field, problem }) => {
+    this.#suspects = this.#suspects.filter(({ field, problem }) => {
       if (typeof row[field] !== "bigint") return true;
       const order = this.#conversions(row, field);
       const datesBefore = order.indexOf("time");
@@ -35,7 +35,7 @@ export class UnitProbe {
         throw new FanfoldError("JOB_INVALID", problem, { details: { retry: "never" } });
       return false;
     });
-    this.isOpen = this.#doubts.length > 0 && ++this.#rows < rowsMax;
+    this.isOpen = this.#suspects.length > 0 && ++this.#rows < rowsMax;
   }
 
   /** Returns the conversions of a call that throws. The field gives a symbol, and so does the conversion with the number `last`. */

@@ -1,11 +1,11 @@
 import { FanfoldError, isPromiseObject } from "@fanfold/job";
 import {
-  doubtfulUnits,
   fieldsCopiedBy,
   fieldsReadBy,
   promiseRefused,
   type StepOf,
   trapsOf,
+  unitsToProbe,
 } from "@fanfold/planner";
 import { TypeProbe } from "../checks/type-probe.js";
 import { UnitProbe } from "../checks/unit-probe.js";
@@ -47,8 +47,9 @@ export const filter: OperatorKind<StepOf<"filter">> = {
     const traps = trapsOf(at.pipeline).filter(({ step, when }) => step === at.id && when === "probed");
     const check =
       traps.length === 0 ? undefined : new TypeProbe(at.pipeline, traps, (row) => run(row, sides, context));
-    const doubts = doubtfulUnits(at.pipeline, at.id);
-    const units = doubts.length === 0 ? undefined : new UnitProbe(doubts, (row) => run(row, sides, context));
+    const suspects = unitsToProbe(at.pipeline, at.id);
+    const units =
+      suspects.length === 0 ? undefined : new UnitProbe(suspects, (row) => run(row, sides, context));
     const keepingFor =
       (take: Operator["push"]): Operator["push"] =>
       (row) => {

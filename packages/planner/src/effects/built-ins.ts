@@ -239,7 +239,7 @@ export function callMethod(heap: Heap, name: string | undefined, call: Call): Va
   const known = call.self.filter((thing) => heap.hasKnownMethods(thing) && !thing.is("record"));
   const others = call.self.filter((thing) => !known.includes(thing));
   if (model === undefined) return callValue(heap, heap.read(call.self, name), call);
-  // Temporal's `add` returns a new value. That of a Set or of moment modifies its object, so a field leaves doubt.
+  // Temporal's `add` returns a new value. A Set or a moment is modified by it, so its effect on a field is unknown.
   if (name === "add" && call.self.length === 0) return [];
   if (name === "add" && isDuration(call.args)) return callUnknown(heap, call);
   const elements = heap

@@ -12,7 +12,7 @@ import {
   treeOf,
 } from "./syntax-tree.js";
 
-/** What can stand for a date: its `number`, or an object with its `getters`, which are `getTime` and `getUTCFullYear`. */
+/** A date can be replaced by its `number`, or an object with its `getters`, which are `getTime` and `getUTCFullYear`. */
 type TimeStandIn = "number" | "getters";
 
 /** These call `valueOf()` of a date, whatever the other operand is. `+` and `==` would ask for its text. */
