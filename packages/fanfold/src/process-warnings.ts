@@ -11,8 +11,8 @@ export function wasWarned(text: string): boolean {
 
 /** Prints the warnings that are not ignored, once per process. @throws `DOUBTFUL_RESULT` */
 export function warnCaller(warnings: readonly Warning[], options: WarningOptions): void {
-  for (const warning of warnings) if (!isIgnored(warning.code, options)) warnOnce(warning);
   checkWarnings(warnings, options);
+  for (const warning of warnings) if (!isIgnored(warning.code, options)) warnOnce(warning);
 }
 
 /** Prints a warning once per process, because a program may run thousands of jobs. */

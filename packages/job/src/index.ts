@@ -434,7 +434,7 @@ export {
 export { serveStoredBundles } from "./upgrade-bundles.js";
 export { hasPlainDays, needsPlainDays, setPlainDays } from "./upgrade-days.js";
 export { skippedFor } from "./upgrade-sinks.js";
-export { type StoredWarning, warningOf } from "./upgrade-warnings.js";
+export { formerDoubts, type StoredWarning, warningOf } from "./upgrade-warnings.js";
 export * from "./values/exports.js";
 export { adviceCodes, doubtCodes, type WarningCode } from "./warning-codes.js";
 export {

@@ -88,9 +88,10 @@ export type JobSettings = {
 };
 
 export interface JobOption {
-  /** The type of the flag's value. A switch is on by default, unless it `isOff`. */
+  /** The type of the flag's value. */
   readonly kind: "n" | "bytes" | "time" | "dir" | "resources" | "codes" | "switch";
-  readonly isOff?: true;
+  /** Set for a switch with two flags: the help of `--no-NAME`. The other switches are on by default, and have only that flag. */
+  readonly offHelp?: string;
   /** The smallest allowed value. Default 1. */
   readonly least?: number;
   readonly most?: number;
@@ -142,12 +143,12 @@ export const jobOptions: Readonly<Record<keyof JobOptions, JobOption>> = {
   },
   failOnWarnings: {
     kind: "switch",
-    isOff: true,
-    help: "fail before the commit if a warning says that the result may be wrong",
+    help: "stop before the commit if the result may be wrong (default)",
+    offHelp: "only warn if the result may be wrong",
   },
   ignoreWarnings: {
     kind: "codes",
-    help: "neither show nor fail on the warnings with this code; may be repeated",
+    help: "neither stop at this code nor show it; may be repeated",
   },
   shuffleReplicas: {
     kind: "n",
@@ -170,7 +171,7 @@ export const jobOptions: Readonly<Record<keyof JobOptions, JobOption>> = {
   },
   incremental: {
     kind: "switch",
-    isOff: true,
+    offHelp: "override the setting incremental",
     help: "reuse the tasks of earlier runs whose input and code are unchanged, and replace the job's earlier output",
   },
   cacheDir: {

@@ -5,7 +5,7 @@
 
 type Explanation = readonly [cause: string, remedy: string];
 
-/** Warnings that the result may be wrong. They fail a run with `failOnWarnings`. */
+/** Warnings that the result may be wrong. They stop a run. */
 export const doubtCodes: Readonly<Record<DoubtCode, Explanation>> = {
   HEADER_AMBIGUOUS: [
     "It is unclear which row of a table is its header. If the choice is wrong, rows are lost or a title becomes the names.",
@@ -34,10 +34,6 @@ export const doubtCodes: Readonly<Record<DoubtCode, Explanation>> = {
   DATA_LEFT_OUT: [
     "A file, member, sheet, column or run of rows that may hold data is not read.",
     "Read it with the option that the message shows, or choose explicitly what is read.",
-  ],
-  INPUT_EMPTY: [
-    "An input gives no rows, or a load that demands rows has no new files.",
-    "Check the path, the filter and the program that delivers the files.",
   ],
   INPUT_REPEATED: [
     "The input may contain rows twice: an earlier output, an old version of a member, or the replaced files of a table.",
@@ -127,10 +123,6 @@ export const doubtCodes: Readonly<Record<DoubtCode, Explanation>> = {
     "A join pairs rows by `null` keys, or both sides have a field of the same name.",
     "Drop such keys with `filter()`, or `rename()` the field on one side.",
   ],
-  ESTIMATE_COARSE: [
-    "The error of `quantiles()` is large against the spread of the values, as for years.",
-    "Use the exact `percentile()` or `median()`.",
-  ],
   LOOP_UNFINISHED: [
     "`repeat()` has used all its rounds, and none has returned `done`.",
     "Allow more rounds, or ignore this code if their number is fixed.",
@@ -142,10 +134,6 @@ export const doubtCodes: Readonly<Record<DoubtCode, Explanation>> = {
   RESULT_STALE: [
     "A resumed job keeps the results of earlier code, although the code has changed.",
     "Resume with `--from`.",
-  ],
-  OPTION_IGNORED: [
-    'An option or a setting is unknown or has no effect here, or an aggregator gets a surplus argument, as in `sum("amount", condition)`.',
-    "Correct it, or leave it out.",
   ],
   TYPE_LOST: [
     "A time that is a bigint, or a decimal that is a text, is written as another type, because the plan cannot follow it through a function.",
@@ -163,14 +151,34 @@ export const doubtCodes: Readonly<Record<DoubtCode, Explanation>> = {
     "An output keeps outdated rows, or cannot be written atomically.",
     "Follow the message, or write the whole output again.",
   ],
-  UNCLASSIFIED: [
-    "The warning comes from a stored job or schedule that was submitted before warnings had codes.",
-    "Submit it again.",
-  ],
 };
 
 /** Warnings that never fail a run. */
 export const adviceCodes: Readonly<Record<AdviceCode, Explanation>> = {
+  INPUT_EMPTY: [
+    "An input gives no rows, or a load that demands rows has no new files.",
+    "Check the path, the filter and the program that delivers the files.",
+  ],
+  ESTIMATE_COARSE: [
+    "The error of `quantiles()` is large against the spread of the values, as for years.",
+    "Use the exact `percentile()` or `median()`.",
+  ],
+  OPTION_IGNORED: [
+    'An option or a setting is unknown or has no effect here, or an aggregator gets a surplus argument, as in `sum("amount", condition)`.',
+    "Correct it, or leave it out.",
+  ],
+  UNCLASSIFIED: [
+    "The warning comes from a stored job or schedule that was submitted before warnings had codes.",
+    "Submit it again.",
+  ],
+  COLUMN_ADDED: [
+    "Some files lack a column that others have, and no other column seems to be its former name.",
+    "Nothing is lost. The field is missing in the rows of those files.",
+  ],
+  DATA_UNUSUAL: [
+    "The data has something unusual that is read as it is, such as a stray quote, or ids that a spreadsheet has cut.",
+    "Check the values that the message shows.",
+  ],
   HEADER_ABSENT: [
     "The first row is data, so the columns are named `column1` and so on. No row is left out.",
     "Name the columns with the option `header`.",
@@ -253,7 +261,6 @@ type DoubtCode =
   | "ROW_INCOMPLETE"
   | "COLUMN_MISSING"
   | "DATA_LEFT_OUT"
-  | "INPUT_EMPTY"
   | "INPUT_REPEATED"
   | "FILE_CHANGED"
   | "NUMBER_AMBIGUOUS"
@@ -276,18 +283,21 @@ type DoubtCode =
   | "OBJECT_SHARED"
   | "INSTANCE_AMBIGUOUS"
   | "JOIN_AMBIGUOUS"
-  | "ESTIMATE_COARSE"
   | "LOOP_UNFINISHED"
   | "STEP_UNUSED"
   | "RESULT_STALE"
-  | "OPTION_IGNORED"
   | "TYPE_LOST"
   | "SCHEMAS_DIFFER"
   | "STORED_ROWS_LOST"
-  | "OUTPUT_INCOMPLETE"
-  | "UNCLASSIFIED";
+  | "OUTPUT_INCOMPLETE";
 
 type AdviceCode =
+  | "INPUT_EMPTY"
+  | "ESTIMATE_COARSE"
+  | "OPTION_IGNORED"
+  | "UNCLASSIFIED"
+  | "COLUMN_ADDED"
+  | "DATA_UNUSUAL"
   | "HEADER_ABSENT"
   | "DOCUMENT_NOT_ROWS"
   | "ENCODING_GUESSED"

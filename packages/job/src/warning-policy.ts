@@ -1,18 +1,20 @@
 /** Decides which warnings are shown, and which fail a run. */
+
 import { type ErrorReport, FanfoldError } from "./errors/fanfold-error.js";
 import { nearestName, shownOption } from "./errors/option-names.js";
 import { withFlags } from "./errors/with-flags.js";
+import { retiredAdvice, retiredDoubts } from "./upgrade-warnings.js";
 import { adviceCodes, doubtCodes, type WarningCode } from "./warning-codes.js";
 import type { Warning } from "./warning-list.js";
 
 /** What a run does about its warnings. */
 export interface WarningOptions {
   /**
-   * Fails the run with `DOUBTFUL_RESULT` before its commit, if a warning says that the result may be wrong. Advice does not
-   * fail it. Default: false.
+   * Whether the run stops with `DOUBTFUL_RESULT` before its commit if its result may be wrong. With `false`, it only warns. Advice
+   * never stops it. Default: true.
    */
   readonly failOnWarnings?: boolean;
-  /** The codes of the warnings that are neither shown nor fail the run. */
+  /** The codes that neither stop the run nor are shown. */
   readonly ignoreWarnings?: readonly WarningCode[];
 }
 
@@ -22,18 +24,22 @@ export function isIgnored(code: string, { ignoreWarnings }: WarningOptions): boo
 
 /** A code of a later release counts as a doubt. */
 export function isDoubt(code: string): boolean {
-  return !Object.hasOwn(adviceCodes, code);
+  return !Object.hasOwn(adviceCodes, code) && !retiredAdvice.includes(code);
 }
 
-/** Returns the error with which these warnings fail a run, if they do. */
-export function refusalOf(warnings: readonly Warning[], options: WarningOptions): ErrorReport | undefined {
-  const fails = ({ code }: Warning): boolean => isDoubt(code) && !isIgnored(code, options);
-  const first = options.failOnWarnings === true ? warnings.find(fails) : undefined;
+/** Returns the error with which these warnings stop a run, if they do. */
+export function refusalOf(
+  warnings: readonly Warning[],
+  options: WarningOptions,
+  stops: (code: string) => boolean = isDoubt,
+): ErrorReport | undefined {
+  const fails = ({ code }: Warning): boolean => stops(code) && !isIgnored(code, options);
+  const first = options.failOnWarnings === false ? undefined : warnings.find(fails);
   if (first === undefined) return undefined;
   const { code, text } = first;
   return {
     code: "DOUBTFUL_RESULT",
-    message: withFlags`The run has stopped at the warning ${code}: ${text.replace(/\.$/, "")}.\nFix its cause or, if the result is right, add ${code} to --ignore-warning.`,
+    message: withFlags`${text}\nIf the result is right as it is, add ${code} to --ignore-warning.`,
     details: { warningCode: code, retry: "never" },
   };
 }
@@ -50,7 +56,7 @@ export function checkedCodes(given: unknown): readonly WarningCode[] {
     throw new FanfoldError("USAGE", `ignoreWarnings must be a list of codes, not ${shownOption(given)}.`);
   const all = Object.keys({ ...doubtCodes, ...adviceCodes });
   for (const code of given) {
-    if (all.includes(code)) continue;
+    if ([...all, ...retiredDoubts, ...retiredAdvice].includes(code)) continue;
     const meant =
       nearestName(String(code), Object.fromEntries(all.map((each) => [each, []]))) ??
       all.find((each) => each.split("_").includes(String(code).toUpperCase().split(/[_-]/)[0]!));

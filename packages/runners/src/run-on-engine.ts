@@ -99,9 +99,9 @@ async function runFrom(run: Run): Promise<JobResult> {
   const [warnings, refused] = [new WarningList(), new AbortController()];
   const warn: Warn = (warning) => {
     if (isIgnored(warning.code, options)) return;
-    if (warnings.add(warning)) (options.onWarning ?? warnJob)(warning);
     const refusal = refusalOf([warning], options);
     if (refusal !== undefined) refused.abort(FanfoldError.fromReport(refusal));
+    else if (warnings.add(warning)) (options.onWarning ?? warnJob)(warning);
   };
   const publisher = attempt && (await endEarlierAttempts(spec, attempt));
   if (publisher !== undefined) {

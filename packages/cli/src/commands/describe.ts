@@ -5,6 +5,8 @@ import { rowTable } from "@fanfold/tables";
 import { from, guess } from "fanfold";
 import { distributionOf, distributionText } from "../display/distributions.js";
 
+const onlyShown = { failOnWarnings: false };
+
 export async function describe(
   paths: readonly string[],
   options: { readonly json: boolean; readonly guess?: GuessOptions },
@@ -16,10 +18,10 @@ export async function describe(
   const table = input.map((row) =>
     typeof row === "object" && !Array.isArray(row) ? (row ?? {}) : { value: row },
   );
-  const summaries = await table.describe().toArray();
+  const summaries = await table.describe().toArray(onlyShown);
   const distributions = summaries.map(distributionOf);
   let rows = 0;
-  for await (const row of table as AsyncIterable<Readonly<Record<string, unknown>>>) {
+  for await (const row of table.iterate(onlyShown) as AsyncIterable<Readonly<Record<string, unknown>>>) {
     rows += 1;
     for (const [n, { field }] of summaries.entries()) {
       const value = Object.hasOwn(row, field) ? row[field] : undefined;

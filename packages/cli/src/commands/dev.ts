@@ -79,6 +79,8 @@ async function runOnce(
   const { cacheDir, out, workers, inline, sample = sampleBytesDefault } = options;
   const print = printingOnce();
   const { run, written } = await startTrial(jobFile, {
+    // A sample may lack what the whole input has.
+    failOnWarnings: false,
     ...submission,
     inputs,
     cacheDir: cacheDirOf(cacheDir, out === "-" ? undefined : out),

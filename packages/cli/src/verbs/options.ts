@@ -138,17 +138,14 @@ function codesOption(name: string, help: string): Option {
 
 /** The options of the job itself, as flags and as settings. */
 export const howToRun: readonly Option[] = Object.entries(jobOptions).flatMap(
-  ([name, { kind, least, help, isOff }]) => {
+  ([name, { kind, least, help, offHelp }]) => {
     const flag = settingName(name).replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
     if (kind === "dir") return settable(option(`--${flag} <dir>`, help), { isPath: true });
     if (kind === "resources") return settable(resourceOption(`--${flag}`, help, 1));
     if (kind === "codes") return settable(codesOption(name, help));
     const parse = parsers[kind];
-    if (isOff)
-      return [
-        settable(new Option(`--${flag}`, help)),
-        new Option(`--no-${flag}`, `override the setting ${name}`),
-      ];
+    if (offHelp !== undefined)
+      return [settable(new Option(`--${flag}`, help)), new Option(`--no-${flag}`, offHelp)];
     if (parse === undefined) return settable(new Option(`--no-${flag}`, help));
     return settable(option(`--${flag} <${kind}>`, help, (text) => parse(text, least)));
   },

@@ -1,8 +1,10 @@
 /** Gives a run its due time or its period, and its key. */
+
 import { FanfoldError } from "@fanfold/job";
 import { decodeValue, encodeValue } from "@fanfold/records";
 import { type JobSpec, outcomeAt, type Schedule } from "@fanfold/scheduler";
 import type { DueTimes } from "./due-times.js";
+import { withStops } from "./upgrade-stops.js";
 
 /** The parameter that holds a run's due time. The leader replaces it if the schedule's job has it. */
 export const dueTimeParam = "dueTime";
@@ -15,7 +17,7 @@ export function paramsOfRun(dueMs: number, times?: DueTimes): Record<string, str
 
 /** @throws `USAGE` if the schedule follows one with other periods */
 export function specOfRun(schedule: Schedule, dueMs: number, times: DueTimes): JobSpec {
-  const { name, spec } = schedule;
+  const [{ name }, spec] = [schedule, withStops(schedule.spec)];
   const [params, { once, period: unit, partition }] = [paramsOf(spec), spec.options];
   if (unit !== undefined && unit !== times.periods?.unit)
     throw new FanfoldError(

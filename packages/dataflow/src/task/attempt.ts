@@ -281,7 +281,7 @@ export class Attempt implements RunningTask {
     );
     this.#takeWarnings = () => take().map((warning) => reported(warning, this.#options));
     for (const warning of startWarnings) warnJob(warning);
-    checkWarnings(startWarnings, this.#options);
+    if (this.#options.failOnWarnings) checkWarnings(startWarnings, this.#options);
     await this.outputs.load();
     if (this.sample === undefined) this.outputs.openAll(collectRecords, this.exchanges === undefined);
     // Creating the feed computes a pipeline's side values, which runs user code, so it goes through `#call`.

@@ -355,7 +355,9 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
     if (this.#isOver) return;
     const before = this.#job?.state;
     this.#job = job;
-    for (const warning of warningsIn(job)) this.#warned(warning);
+    // The error of a stop repeats its warning.
+    for (const warning of warningsIn(job))
+      if (!job.error?.message.startsWith(warning.text)) this.#warned(warning);
     const { out, state } = job;
     if (
       this.#options.checksOutput &&

@@ -163,16 +163,24 @@ async function changeFor(
   const brought = module === undefined ? undefined : await broughtAgain(module, job, options, dir);
   const { bundle: code = old, fields } = brought?.finish() ?? {};
   const again = submittedAgain(job.spec, await loadBundle(code, dir));
-  const next = await prepareRun(code, again, {
-    dir,
-    collectRecords: false,
-    earlier: plan,
-    isAccepted: code.digest === bundle,
-    isRepeated: schedule !== undefined,
-  });
+  const policy = {
+    failOnWarnings: changed.failOnWarnings === true,
+    ignoreWarnings: changed.ignoreWarnings ?? [],
+  };
+  const next = await prepareRun(
+    code,
+    { ...again, ...policy },
+    {
+      dir,
+      collectRecords: false,
+      earlier: plan,
+      isAccepted: code.digest === bundle,
+      isRepeated: schedule !== undefined,
+    },
+  );
   const change = await changeOf(
     {
-      spec: job.spec,
+      spec: { ...job.spec, options: { ...before, ...policy } },
       summary: job.summary,
       load: () => loadBundle(old, dir),
       pathOf: (digest) => bundlePathIn(dir, digest),

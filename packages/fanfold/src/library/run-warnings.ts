@@ -31,9 +31,9 @@ export class RunWarnings {
   /** It never throws, because a reader would take the error for that of a bad record. */
   readonly add: Warn = (warning) => {
     if (isIgnored(warning.code, this.#options)) return;
-    if (this.#list.add(warning)) this.#show(warning);
     const refusal = refusalOf([warning], this.#options);
     if (refusal !== undefined) this.#fail(FanfoldError.fromReport(refusal));
+    else if (this.#list.add(warning)) this.#show(warning);
   };
 
   /** Call it before a result is given out, because the last rows may not have met a check of the run's signal. */

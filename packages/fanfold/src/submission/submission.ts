@@ -114,6 +114,9 @@ export const submitOptions: OptionNames<SubmitOptions> = {
   params: ["parameters", "set"],
 };
 
+/** A spec states these, because a later release may have other defaults. */
+const defaultOptions = { memoryBytes: memoryBytesDefault, failOnWarnings: true } as const;
+
 export interface Submission {
   readonly bundle: Bundle;
   readonly job: AnyJob;
@@ -170,7 +173,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
     bundle: bundle.digest,
     out: options.out === undefined ? null : resolveLocation(options.out),
     options: {
-      memoryBytes: memoryBytesDefault,
+      ...defaultOptions,
       ...checkedJobOptions({ ...options, reducers: options.reducers ?? definition.reducers }),
       ...cachePart(code.pipeline, options, place),
       ...output,

@@ -137,7 +137,8 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
     const { incremental = false, collectRecords = true, out } = options;
     const cache = incremental && { cacheDir: cacheDirOf(options.cacheDir, out) };
     const place = { dir: dir.path, collectRecords: incremental && collectRecords };
-    const prepared = await prepareRun(bundle, { ...options, ...cache, out: dir.path }, place);
+    const shown = { failOnWarnings: false, ...options, ...cache, out: dir.path };
+    const prepared = await prepareRun(bundle, shown, place);
     const { spec } = prepared;
     const { inputs, reader, sources = [{ inputs, reader }] } = spec;
     const definition = prepared.steps === undefined ? prepared.job : prepared.pipeline;

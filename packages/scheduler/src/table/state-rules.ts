@@ -1,6 +1,14 @@
 /** Applies the commands that change the state of one unfinished job. */
 
-import { diskAdvice, idleLoadWarnings, isIdle, refusalOf } from "@fanfold/job";
+import {
+  diskAdvice,
+  type ErrorReport,
+  formerDoubts,
+  idleLoadWarnings,
+  isDoubt,
+  isIdle,
+  refusalOf,
+} from "@fanfold/job";
 import { counterNamesMax, keepMsDefault, tasksPerStageMax } from "../limits.js";
 import type {
   Command,
@@ -188,7 +196,7 @@ function plan(job: JobRecord, command: JobPlanned, events: TableEvent[]): void {
   if (command.sources !== undefined) job.spec = withBoundSources(job.spec, command.sources);
   if (isIdle(basis)) {
     for (const warning of idleLoadWarnings(job.spec.options)) job.warnings.add(warning);
-    const refusal = refusalOf(job.allWarnings, options);
+    const refusal = stopOf(job);
     if (refusal !== undefined) {
       // A resume would have no tasks, and so must list the input again.
       job.isPlanned = false;
@@ -206,9 +214,16 @@ function plan(job: JobRecord, command: JobPlanned, events: TableEvent[]): void {
 
 /** Fails a job that its warnings forbid to publish, unless its commit is decided. It keeps its results like any failed job. */
 export function failIfDoubtful(job: JobRecord, atMs: number, events: TableEvent[]): void {
-  if (job.spec.options.failOnWarnings !== true || job.isFinished || job.state === "committing") return;
-  const refusal = refusalOf(job.allWarnings, job.spec.options);
+  const refusal = job.isFinished || job.state === "committing" ? undefined : stopOf(job);
   if (refusal !== undefined) job.fail(refusal, atMs, events);
+}
+
+/** A replayed log must reach its decisions again, so the default is set at submission, and an earlier job keeps its codes. */
+function stopOf(job: JobRecord): ErrorReport | undefined {
+  const { options, release = 0 } = job.spec;
+  if (options.failOnWarnings !== true) return undefined;
+  const former = Math.max(release, job.workerRelease) < digestsRelease ? formerDoubts : [];
+  return refusalOf(job.allWarnings, options, (code) => isDoubt(code) || former.includes(code));
 }
 
 /** Fails a job at its deadline and keeps its results, unless its commit is decided. */
