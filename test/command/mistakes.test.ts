@@ -129,7 +129,7 @@ describe("input", () => {
       1,
       "INPUT_ENCODING",
     );
-    expect(stderr).toContain("latin1");
+    expect(stderr).toContain("windows-1252");
   });
 });
 

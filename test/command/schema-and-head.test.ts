@@ -64,7 +64,7 @@ describe("a table that is saved", () => {
   it.each<[string, string | Buffer]>([
     ["plainly", plain],
     ["with gzip", gzipSync(plain)],
-    ["by a German Excel", Buffer.from(german, "latin1")],
+    ["by a German Excel", `\ufeff${german}`],
     ["as Unicode text", Buffer.from(`\ufeff${table("\t", iso, points, "\r\n")}`, "utf16le")],
     ["by an accountant", table(",", "12/21/2026|3/4/2026|1/2/2026", '"$1,200.50"|-|($7.25)')],
     ["by R", table(",", "21-Dec-2026|4-Mar-2026|2-Jan-2026", "1200.5|NA|-7.25")],

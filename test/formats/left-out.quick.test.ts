@@ -178,14 +178,6 @@ it("does not take a .json file with a comment for a table", async () => {
   expect(await refusal(join(path, "a.json"))).toMatch(/JSON/);
 });
 
-it("reads Windows-1252 after a long beginning of ASCII", async () => {
-  const content = Buffer.from(`name,n\n${"plain,1\n".repeat(9_000)}NESCAFÉ® à Orléans,2\n`, "latin1");
-  expect((await read(folderOf({ "a.csv": content }))).rows.at(-1)).toEqual({
-    name: "NESCAFÉ® à Orléans",
-    n: 2,
-  });
-});
-
 it("writes bigints as JSON numbers on request, with all their digits", async () => {
   const path = join(folderOf({}), "a.jsonl");
   await from([{ id: 2n ** 60n + 1n, in: [{ n: -7n }], text: "7" }]).save(

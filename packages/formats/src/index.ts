@@ -33,7 +33,7 @@ export {
 export { isTimeType } from "./columns/time-types.js";
 export { declaredBounds, type FieldBounds, mayMatch, type StoredBounds } from "./columns/value-bounds.js";
 export { findSeparator, separatorBesides, tryStyle } from "./csv/csv-separator.js";
-export { atLine, withRowNumber } from "./error-line.js";
+export { atLine, withLineNumber, withRowNumber } from "./error-line.js";
 export { filesToLookInto } from "./fetch-plans.js";
 export { unsupported } from "./file-errors.js";
 export { FileHeaders } from "./file-headers.js";

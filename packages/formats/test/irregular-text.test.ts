@@ -139,17 +139,6 @@ describe("a file of another format", () => {
   );
 });
 
-test.each([
-  ["d0e5eae03bc4ebe8ede0", "windows-1251", "Река;Длина"],
-  ["938c8b9e3b82a082a2", "shift_jis", "東京;あい"],
-  ["bcadbfef3bbacebbea", "euc-kr", "서울;부산"],
-  ["4772f6df65", "latin1", "Größe"],
-])("the advice for %s names %s", async (hex, encoding, text) => {
-  await expect(read(textLines(), Buffer.from(hex, "hex"))).rejects.toThrow(
-    `encoding: "${encoding}" }) reads it as "${text}"`,
-  );
-});
-
 test("an output of tsv() that is read without its escapes gets a warning", async () => {
   const text = "a\\\\b\t1\n";
   expect((await read(splitFields({ fields: [0] }), text, "part-00003.tsv")).warnings).toContain(

@@ -1,6 +1,6 @@
 import { gzipSync } from "node:zlib";
 import { csv, jsonLines, type ReaderSpec, splitFields, textLines, wholeFiles, words } from "@fanfold/job";
-import { describe, expect, test, vi } from "vitest";
+import { describe, expect, test } from "vitest";
 import { createRecordSource } from "../../tables/src/index.js";
 import { fileOf, rangeOf, recordsOf, temporaryFolder } from "./files.js";
 
@@ -26,18 +26,21 @@ test("a file in UTF-8 among others is named, and not read as what they are", asy
     'is UTF-8, but the job sets encoding: "windows-1252"',
   );
   await expect(read(wholeFiles({ encoding: "windows-1252" }).reader, bytes)).rejects.toThrow("is UTF-8");
-  // As it always has been, this name is taken for the files all the same.
-  const warning = vi.spyOn(console, "warn").mockImplementation(() => undefined);
-  const [lines, files] = [textLines({ encoding: "latin1" }), wholeFiles({ encoding: "latin1" })];
-  for (let file = 0; file < 2; file += 1) {
-    expect(await read(lines.reader, bytes)).toEqual(["KÃ¶ln, 5 â‚¬"]);
-    expect(await read(files.reader, bytes)).toHaveLength(1);
-  }
-  const told = expect.stringMatching(
-    /is UTF-8, but the job sets encoding: "latin1".*: "ö" is read as "Ã¶" \[ENCODING_AMBIGUOUS\]$/,
-  );
-  expect(warning.mock.calls).toEqual([[told], [told]]);
-  warning.mockRestore();
+  await expect(read(textLines({ encoding: "latin1" }).reader, bytes)).rejects.toThrow("is UTF-8");
+  const chinese = textLines({ encoding: "gbk" }).reader;
+  await expect(read(chinese, "北京\n")).rejects.toThrow("is UTF-8");
+  // These bytes are valid UTF-8 by chance.
+  expect(await read(chinese, Buffer.from("d2bb0a", "hex"))).toEqual(["一"]);
+});
+
+test.each([
+  ["Köln", undefined, Buffer.from("Köln")],
+  ["Köln", undefined, Buffer.from("Köln", "latin1")],
+  ["crème", "macintosh", Buffer.from("cr\x8fme", "latin1")],
+  ["Köln", "windows-1252", Buffer.from(`${"a\n".repeat(40_000)}Köln`, "latin1")],
+])("a stored guess reads %s in the encoding that it found: %s", async (line, legacy, bytes) => {
+  const stored = { ...textLines().reader, encoding: "auto", legacy };
+  expect((await read(stored, bytes)).at(-1)).toBe(line);
 });
 
 describe("an encoding given by name", () => {
@@ -84,7 +87,7 @@ describe("an encoding given by name", () => {
       code: "INPUT_ENCODING",
       details: { offset: 13 },
       message: expect.stringMatching(
-        /not iso-8859-7: the line at .* byte 13, at column 2; splitFields\(\{ …, invalid/,
+        /not iso-8859-7: the line at .* byte 13, at column 2, in ".*"; splitFields\(\{ …, invalid/,
       ),
     });
     const [records, skipped]: [unknown[], unknown[]] = [[], []];
@@ -185,7 +188,7 @@ test("blank lines lack every field, and are no records of splitFields", async ()
 });
 
 describe("what is said of bytes that are not UTF-8", () => {
-  const latin1 = 'textLines({ encoding: "latin1" }) reads it as "Café, 5 €"';
+  const latin1 = 'textLines({ encoding: "windows-1252" })';
 
   test.each([
     ["one letter of Windows-1252", Buffer.from("a\nCaf\xe9, 5 \x80\n", "latin1"), latin1, "text"],
@@ -193,9 +196,14 @@ describe("what is said of bytes that are not UTF-8", () => {
       "a stray byte in UTF-8",
       Buffer.from("Stra\xc3\x9fe \xc3\xbc \xc3\xa4 \xff\n", "latin1"),
       'invalid: "replace"',
-      "latin1",
+      "windows-1252",
     ],
-    ["an image", Buffer.from("\x89PNG\r\n\x1a\n\0\0\0\rIHDR\n", "latin1"), "seems not to be text", "latin1"],
+    [
+      "an image",
+      Buffer.from("\x89PNG\r\n\x1a\n\0\0\0\rIHDR\n", "latin1"),
+      "seems not to be text",
+      "windows-1252",
+    ],
   ])("of %s names the option that helps", async (_, bytes, expected, never) => {
     const refusal = await read(textLines().reader, bytes).then(String, String);
     expect(refusal).toContain(expected);

@@ -132,7 +132,7 @@ describe("bytes that are not UTF-8", () => {
     await expect(recordsOf(reader, [rangeOf(path)])).rejects.toMatchObject({
       code: "INPUT_ENCODING",
       details: { path, offset: 10 },
-      message: expect.stringContaining('textLines({ encoding: "latin1" })'),
+      message: expect.stringContaining('textLines({ encoding: "windows-1252" })'),
     });
   });
 

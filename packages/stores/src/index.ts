@@ -1,4 +1,3 @@
-export { legacyOf } from "./bytes/auto-encoding.js";
 export { ConvertedBlock, converted, utf8Of } from "./bytes/converted-lines.js";
 export { DecompressingReader } from "./bytes/decompressing-reader.js";
 export {
@@ -28,9 +27,8 @@ export { PeekedBytes } from "./bytes/peeked-bytes.js";
 export { type Rewrite, RewrittenBytes, returnsToLineFeeds } from "./bytes/rewritten-bytes.js";
 export { inputName, isStandardInput, spoolStandardInput } from "./bytes/standard-input.js";
 export { type NextChunk, StreamFile } from "./bytes/stream-file.js";
-export { encodingOf, singleBytes, type TextEncoding, type Units } from "./bytes/text-encoding.js";
+export { markedEncoding, singleBytes, type TextEncoding, type Units } from "./bytes/text-encoding.js";
 export {
-  encodingWarning,
   type TextForm,
   textEncodingOf,
   textFormOf,

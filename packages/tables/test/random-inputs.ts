@@ -1,4 +1,5 @@
 /** Files of every format at random, with the records that are in them: found by a few lines of plain JavaScript. */
+import { isAscii, isUtf8 } from "node:buffer";
 import {
   csv,
   fixedRecords,
@@ -100,6 +101,8 @@ function textInput(
   recordsOf: (line: string) => readonly string[],
 ): fc.Arbitrary<Input> {
   const inputOf = (content: Buffer, options?: TextOptions): Input => {
+    // UTF-8 is refused if another encoding is named.
+    if (options?.encoding !== undefined && isUtf8(content) && !isAscii(content)) return inputOf(content);
     const records = linesOf(content, options?.encoding).flatMap(recordsOf);
     return { reader: readerOf(options), content, records, keyFields: undefined };
   };

@@ -25,7 +25,7 @@ export function warningsOf(job: AnyJob): readonly string[] {
 /** Warns if a format that is used for writing has an encoding, which applies only to reading. */
 function unusedEncoding(writer: (Writer & Partial<Reader<unknown>>) | undefined): readonly string[] {
   const { kind, encoding = "utf-8" } = (writer?.reader ?? {}) as Partial<TextDecoding> & { kind?: string };
-  if (encoding === "auto" || new TextDecoder(encoding).encoding === "utf-8") return [];
+  if (encoding !== "binary" && new TextDecoder(encoding).encoding === "utf-8") return [];
   const advice = kind === "csv" ? "; for a spreadsheet, use csv({ spreadsheet: true })" : "";
   return [`${kind}: encoding applies only to reading: the output is written in UTF-8${advice}.`];
 }

@@ -64,10 +64,7 @@ async function rowStartsIn(
   using input = await openRange(range);
   const { text, records, first } = await beginTable(reader, input);
   const { encoding, endsInReturns } = text.form;
-  const hasBytes =
-    encoding === undefined ||
-    encoding.name === "auto" ||
-    (encoding.keepsAscii && encoding.bytesPerCharacter === 1);
+  const hasBytes = encoding === undefined || (encoding.keepsAscii && encoding.bytesPerCharacter === 1);
   if (input.isCompressed || endsInReturns || !hasBytes || !RowStarts.canTell(records.style)) return [];
   const starts = new RowStarts(records.style, first, wanted);
   input.file.willRead?.([

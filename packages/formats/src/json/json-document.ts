@@ -36,7 +36,7 @@ async function beginsAsDocument(input: TextInput): Promise<boolean> {
   for (let [count, seen] = [firstBytes, 0]; ;) {
     const { bytes: head, isWhole } = await firstBytesOf(input, count, seen);
     seen = head.length;
-    const text = encoding === undefined || encoding.name === "auto" ? head.toString() : encoding.textOf(head);
+    const text = encoding?.textOf(head) ?? head.toString();
     const found = isJsonDocument(text, isWhole) ?? (seen >= firstLineBytesMax || undefined);
     if (found !== undefined) return found;
     if (seen === count) count *= 16;
@@ -45,7 +45,7 @@ async function beginsAsDocument(input: TextInput): Promise<boolean> {
 
 /** @throws `INPUT_ENCODING` if the encoding makes brackets indistinguishable from parts of other characters */
 export function checkDocumentEncoding(path: string, encoding: TextEncoding | undefined): void {
-  if (encoding === undefined || encoding.name === "auto" || encoding.bytesPerCharacter !== undefined) return;
+  if (encoding === undefined || encoding.bytesPerCharacter !== undefined) return;
   const message = `${path} is multi-line JSON, in ${encoding.name}; convert it to UTF-8 first`;
   throw new FanfoldError("INPUT_ENCODING", message, { details: { path, retry: "never" } });
 }

@@ -5,7 +5,6 @@ import type { FormatReader, FormatWriter, ReaderOf, WriterOf } from "../format.j
 import { textOutput } from "../output-compression.js";
 import { isMalformed } from "../text/malformed.js";
 import { lineRecords, textReader } from "../text/text-batches.js";
-import { rulesOf } from "../text/text-input.js";
 import { textLineBatch } from "../text/text-lines.js";
 import { LinesSink, TsvSink } from "./line-sinks.js";
 import { splitFieldsParser } from "./split-fields.js";
@@ -26,7 +25,7 @@ export const splitFieldsReader: FormatReader<ReaderOf<"splitFields">> = textRead
 export const wholeFilesReader: FormatReader<ReaderOf<"wholeFiles">> = {
   async *read(spec, { bytes, file, isCompressed }, { session, recordBytesMax, warn }) {
     const { path, fileBytes } = file.range;
-    const context = { path, decoding: rulesOf(spec), recordBytesMax, warn, as: spec.as };
+    const context = { path, spec, recordBytesMax, warn };
     yield await wholeFileBatch(bytes, isCompressed ? 0 : fileBytes, context, file).catch(
       (error: unknown): RecordBatch => {
         if (!session.skipsMalformed || !isMalformed(error)) throw error;

@@ -1,21 +1,12 @@
 /** Reads a whole file as one record. */
 import { isUtf8 } from "node:buffer";
-import type { WholeFile, WholeFileBytes } from "@fanfold/job";
+import type { ReaderSpec, WholeFile, WholeFileBytes } from "@fanfold/job";
 import type { RecordBatch } from "@fanfold/records";
 import { copyBuffer } from "@fanfold/records";
 import type { ByteReader, InputFile } from "@fanfold/stores";
-import {
-  encodingWarning,
-  type LineBlock,
-  notText,
-  recordTooLarge,
-  signatureOf,
-  textEncodingOf,
-  textHeadBytes,
-  utf8Of,
-} from "@fanfold/stores";
-import { guessWarner } from "../text/encoding-error.js";
+import { notText, recordTooLarge, signatureOf, textEncodingOf, textHeadBytes, utf8Of } from "@fanfold/stores";
 import { TextBlock } from "../text/text-block.js";
+import { decodingOf, rulesOf } from "../text/text-input.js";
 import type { BlockContext } from "../text/text-lines.js";
 
 /** The smallest size to which the buffer grows for compressed data, whose length is unknown. */
@@ -26,10 +17,12 @@ const lineFeed = 10;
 export async function wholeFileBatch(
   reader: ByteReader,
   sizeHint: number,
-  context: Omit<BlockContext, "inputBytes"> & { readonly as?: "bytes" | undefined },
+  context: Omit<BlockContext, "inputBytes" | "decoding"> & {
+    readonly spec: Extract<ReaderSpec, { kind: "wholeFiles" }>;
+  },
   file: Pick<InputFile, "hasGrown" | "takeBytesRead">,
 ): Promise<RecordBatch> {
-  const { path, recordBytesMax: limit } = context;
+  const { path, spec, recordBytesMax: limit } = context;
   if (sizeHint > limit) throw recordTooLarge(path, 0, limit);
   // Allocate one byte more than expected, so that the end of the file is detected without growing the buffer.
   let bytes: Buffer = Buffer.allocUnsafeSlow(sizeHint + 1);
@@ -42,18 +35,18 @@ export async function wholeFileBatch(
     if (length > limit) throw recordTooLarge(path, 0, limit);
     if (length === bytes.length) bytes = grown(bytes, limit);
   }
-  if (context.as === "bytes") {
+  if (spec.as === "bytes") {
     const record: WholeFileBytes = { path, bytes: new Uint8Array(bytes.buffer, bytes.byteOffset, length) };
     return { path, records: [record], offsetOf: () => 0, inputBytes: file.takeBytesRead() };
   }
-  checkNotArchive(bytes.subarray(0, length), context);
+  const encoding = textEncodingOf(path, bytes.subarray(0, Math.min(length, textHeadBytes)), decodingOf(spec));
+  const decoding = rulesOf(spec, { encoding });
+  checkNotArchive(bytes.subarray(0, length), { ...context, decoding });
   // The file was being written when the job was planned, so its last line may be incomplete.
   if (file.hasGrown()) length = bytes.subarray(0, length).lastIndexOf(lineFeed) + 1;
-  const text = new TextBlock(
-    path,
-    { ...asUtf8(bytes.subarray(0, length), context), offset: 0 },
-    context.decoding,
-  );
+  const stored = bytes.subarray(0, length);
+  const utf8 = encoding === undefined ? stored : utf8Of(encoding.textOf(stored), encoding);
+  const text = new TextBlock(path, { bytes: utf8, length: utf8.length, offset: 0 }, decoding);
   const record: WholeFile = { path, text: text.text };
   return { path, records: [record], offsetOf: () => 0, inputBytes: file.takeBytesRead() };
 }
@@ -73,18 +66,6 @@ function checkNotArchive(
   if (decoding.encoding !== "UTF-8" || decoding.invalid === "replace")
     warn?.({ code: "FORMAT_AMBIGUOUS", topic: "not text", text: error.message });
   else if (isUtf8(bytes)) throw error;
-}
-
-function asUtf8(
-  bytes: Buffer,
-  { path, decoding, warn }: Pick<BlockContext, "path" | "decoding" | "warn">,
-): Pick<LineBlock, "bytes" | "length"> {
-  const encoding = textEncodingOf(bytes, decoding);
-  const warning = encodingWarning(path, bytes.subarray(0, textHeadBytes), encoding, decoding.told);
-  if (warning !== undefined) warn?.({ code: "ENCODING_AMBIGUOUS", topic: "encoding", text: warning });
-  if (warn !== undefined) guessWarner(path, { encoding, endsInReturns: false }, warn)?.(bytes);
-  const converted = encoding === undefined ? bytes : utf8Of(encoding.textOf(bytes), encoding);
-  return { bytes: converted, length: converted.length };
 }
 
 function grown(bytes: Buffer, limit: number): Buffer {

@@ -7,7 +7,6 @@ import { blockBytesDefault, LineBlocks, recordTooLarge, textHeadBytes } from "@f
 import type { FormatReader, ReadContext } from "../format.js";
 import type { OpenInput } from "../open-input.js";
 import { nextBlockBytes, type ReadSession } from "./block-batch.js";
-import { guessWarner } from "./encoding-error.js";
 import { skippingMalformed } from "./malformed.js";
 import type { TextInput } from "./text-input.js";
 import {
@@ -68,11 +67,8 @@ async function* textBatches<Spec extends ReaderSpec>(
   const text = await (parsing.open ?? plainInputOf)(input, spec);
   const { form, isDocument = false } = text;
   const context = { path, decoding: rulesOf(spec, form), recordBytesMax, warn };
-  if (form.warning !== undefined) warn({ code: "ENCODING_AMBIGUOUS", topic: "encoding", text: form.warning });
   const records = parsing.records(spec, session);
   const first = await showBeginning(text, records, context);
-  const warnOfGuess = guessWarner(path, form, warn);
-  if (first > 0 && file.range.start === 0) warnOfGuess?.((await text.peek(first)).subarray(0, first));
   const isWithin = file.range.start > first;
   const start = isWithin ? firstByteOf(file.range, form) : first;
   if (isDocument && file.range.start > 0) return;
@@ -92,7 +88,6 @@ async function* textBatches<Spec extends ReaderSpec>(
     if (isWithin) await blocks.skipLine();
     for (let block = await blocks.next(); block !== undefined; block = await blocks.next()) {
       stream?.passed(block.offset);
-      warnOfGuess?.(block.bytes.subarray(0, block.length));
       const preparing = records.prepare?.(block, path);
       if (preparing !== undefined) await preparing;
       const blockContext = { inputBytes: file.takeBytesRead(), ...context };

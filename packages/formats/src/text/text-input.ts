@@ -11,7 +11,6 @@ import {
   bytesAt,
   converted,
   edgeBytes,
-  encodingOf,
   HeldBytes,
   lastLineFeed,
   PeekedBytes,
@@ -108,8 +107,8 @@ export async function plainInputOf(
     file.seek(start);
     return bytes;
   };
-  // More bytes show an encoding better, and tables are the files that have old ones.
-  const isEnough = head.includes(lineFeed) && !(decoding.encoding === "auto" && reader.kind === "csv");
+  // More bytes show better whether a file is UTF-8 after all.
+  const isEnough = head.includes(lineFeed) && (decoding.encoding ?? "utf-8") === "utf-8";
   const beginning = isEnough ? head : await peek(textHeadBytes);
   const form = formOf(beginning, beginning.length === fileBytes);
   return {
@@ -174,9 +173,7 @@ export function firstByteOf({ start }: InputRange, form: TextForm): number {
 }
 
 function staysAsItIs(block: LineBlock, encoding: TextEncoding): boolean {
-  const bytes = block.bytes.subarray(0, block.length);
-  if (encoding.keepsAscii && isAscii(bytes)) return true;
-  return encoding.firstGuess !== undefined && encoding.firstGuess(bytes) === undefined;
+  return encoding.keepsAscii && isAscii(block.bytes.subarray(0, block.length));
 }
 
 /** Converts a block to UTF-8 if necessary, and parses it. */
@@ -215,18 +212,16 @@ function linesBefore(block: LineBlock, { code, details }: FanfoldError): LineBlo
 }
 
 /** Returns the job's decoding options. Some readers have none. */
-function decodingOf(reader: ReaderSpec): Partial<TextDecoding> {
+export function decodingOf(reader: ReaderSpec): Partial<TextDecoding> {
   return "encoding" in reader || "invalid" in reader || "lineEnd" in reader ? reader : {};
 }
 
-export function rulesOf(reader: ReaderSpec, form?: TextForm): TextRules {
-  const { encoding, invalid = "error" } = decodingOf(reader);
-  const known = form === undefined ? encodingOf(encoding) : form.encoding;
+export function rulesOf(reader: ReaderSpec, form: Pick<TextForm, "encoding">): TextRules {
+  const { invalid = "error" } = decodingOf(reader);
   return {
     reader: reader.kind,
-    hasOptions: hasOptions(reader),
-    encoding: known?.name ?? "UTF-8",
-    told: encoding,
+    hasOptions: reader.guessed === undefined && hasOptions(reader),
+    encoding: form.encoding?.name ?? "UTF-8",
     invalid,
   };
 }

@@ -8,7 +8,6 @@ export interface TextOptions {
    * Any encoding that `TextDecoder` knows by name, such as `windows-1252`, `shift_jis` or `utf-16le`; default `utf-8`.
    * A byte-order mark at the start of a file overrides it, so UTF-16 files that have one need no option.
    * `binary` is ISO 8859-1 proper, in which each byte is the code point of its value.
-   * `auto` reads valid UTF-8 as such, and other bytes as Windows-1252 or Mac Roman, with a warning.
    */
   readonly encoding?: TextEncoding;
   /**
@@ -25,7 +24,11 @@ export const textOptions: OptionNames<TextOptions> = { encoding: ["charset"], in
 /** Returns the text options of the reader `format`, for its spec. @throws `JOB_INVALID` */
 export function decodingOf(format: string, options: TextOptions): TextDecoding {
   const { encoding = "utf-8", invalid = "error", lineEnd } = options;
-  if (encoding !== "binary" && encoding !== "auto" && !isEncoding(encoding)) {
+  if (encoding === "auto")
+    throw formatInvalid(
+      `${format}: encodings are not detected. Name one, such as "windows-1252", or omit it for UTF-8`,
+    );
+  if (encoding !== "binary" && !isEncoding(encoding)) {
     const known = "an encoding that TextDecoder supports";
     throw formatInvalid(`${format}: encoding must be ${known}, not ${shown(encoding, commonEncodings)}`);
   }

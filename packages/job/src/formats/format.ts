@@ -42,8 +42,6 @@ export interface TextDecoding {
   readonly invalid: "error" | "replace";
   /** Set if a lone `\r` never ends a line. */
   readonly lineEnd?: "\n";
-  /** Set by a guess with the encoding `auto`: the likely encoding of a file whose first bytes are ASCII. */
-  readonly legacy?: "windows-1252" | "macintosh" | undefined;
 }
 
 /**

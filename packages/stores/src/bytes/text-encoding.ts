@@ -16,8 +16,6 @@ export interface TextEncoding {
   readonly invalid: RegExp | undefined;
   /** The bytes per character; undefined for a variable-width encoding. */
   readonly bytesPerCharacter: number | undefined;
-  /** Set for `auto`. Finds the first bytes that it does not read as UTF-8, and names their encoding. */
-  firstGuess?(bytes: Buffer): { readonly name: string; readonly at: number } | undefined;
 }
 
 /** How ASCII characters, including line ends, are stored: in one byte, or in two of which one is 0. */
@@ -77,8 +75,6 @@ export function encodingOf(label = "utf-8"): TextEncoding | undefined {
 
 function newEncoding(label: string): TextEncoding | undefined {
   if (label === binary.name) return binary;
-  // Only a file can show that it is anything else; see `textEncodingOf`.
-  if (label === "auto") return undefined;
   const decoder = new TextDecoder(label, { ignoreBOM: true });
   const name = decoder.encoding;
   if (name === "utf-8") return undefined;

@@ -39,7 +39,7 @@ export async function guessReader(
   { guess: given, warnings: ofOptions = [] }: Guess = { guess: {} },
   held?: InputRange,
 ): Promise<GuessedReader> {
-  const options = { given, held, keepsAuto: true, refusesMixed: true, skipsBadFiles: Boolean(skipBadFiles) };
+  const options = { given, held, refusesMixed: true, skipsBadFiles: Boolean(skipBadFiles) };
   const survey = await surveyInput(inputs, options)
     .catch((error: unknown) => {
       // Records are skipped only if nothing else fits, because their errors tell formats and dialects apart.
@@ -68,7 +68,6 @@ export async function guessReader(
     reader: {
       ...openReader(survey, given),
       ...(survey.omitsDocs && { omitsDocs: true }),
-      ...(survey.legacy && { legacy: survey.legacy }),
     },
     guesses: [...withCode("OPTION_IGNORED", ofOptions), ...warnings],
   };

@@ -1,7 +1,7 @@
 /** Guesses the reader of a stream from its beginning, which stays in memory for that reader. */
 import { type Beginning, isJsonDocument, type OpenableRange, type TextStream } from "@fanfold/formats";
 import { type Guess, textLines } from "@fanfold/job";
-import { HeldBytes, signatureOf, textEncodingOf, textHeadBytes } from "@fanfold/stores";
+import { HeldBytes, markedEncoding, signatureOf, textHeadBytes } from "@fanfold/stores";
 import { type GuessedReader, guessReader, type SkipLimits } from "./guess-reader.js";
 import { jsonStart, signatureBytes } from "./mixed-formats.js";
 
@@ -23,7 +23,7 @@ export async function guessStream(
     if (seen === 0) return { reader: textLines().reader, guesses: [] };
     if (signatureOf(bytes.subarray(0, signatureBytes)) !== undefined) return undefined;
     if (!isWhole && given.format !== "textLines") {
-      const text = textEncodingOf(bytes, {})?.textOf(bytes) ?? bytes.toString();
+      const text = markedEncoding(bytes)?.encoding?.textOf(bytes) ?? bytes.toString();
       const isJson = jsonStart.test(text);
       if (given.at !== undefined || !text.includes("\n")) return undefined;
       if (isJson && isJsonDocument(text, false) !== false) return undefined;

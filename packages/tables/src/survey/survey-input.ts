@@ -1,7 +1,7 @@
 /** Finds out how to read an input, from the beginnings of a few of its files. */
 
 import { basename } from "node:path";
-import { beginningOf, ColumnNames, folderDate, folderValues } from "@fanfold/formats";
+import { beginningOf, ColumnNames, folderDate, folderValues, withLineNumber } from "@fanfold/formats";
 import {
   collectWarnings,
   FanfoldError,
@@ -9,6 +9,7 @@ import {
   guessCall,
   type InputRange,
   optionsFor,
+  textLines,
   type Warn,
   WarningList,
 } from "@fanfold/job";
@@ -31,7 +32,6 @@ import { withOtherFiles } from "./other-files.js";
 import { withProvenFields } from "./proven-fields.js";
 import { type FieldGuess, type Findings, type Survey, sampleOf } from "./survey.js";
 import { surveyCsv } from "./survey-csv.js";
-import { legacyOfSample, withAutoEncoding, withNamedEncoding } from "./survey-encoding.js";
 import { surveyJson, withProvenJson } from "./survey-json.js";
 import { surveyLogged } from "./survey-logged.js";
 import { surveyTable } from "./survey-table.js";
@@ -47,8 +47,6 @@ export interface SurveyOptions {
   readonly given?: GuessOptions;
   /** Set for a reader that is going to be declared, which cannot leave out a README. */
   readonly keepsDocs?: boolean;
-  /** Keeps the encoding `auto`, even if the files that were seen have one encoding. */
-  readonly keepsAuto?: boolean;
   /** The beginning of a stream, which is inspected instead of files. */
   readonly held?: InputRange | undefined;
   readonly refusesMixed?: boolean;
@@ -63,7 +61,7 @@ export interface SurveyOptions {
  */
 export async function surveyInput(
   inputs: readonly string[],
-  { given = {}, held, keepsAuto, keepsDocs, refusesMixed, skipsMalformed, skipsBadFiles }: SurveyOptions = {},
+  { given = {}, held, keepsDocs, refusesMixed, skipsMalformed, skipsBadFiles }: SurveyOptions = {},
 ): Promise<Survey> {
   const ofFiles: Note[] = [];
   const warn: Warn = (found) => void ofFiles.push(repeated(found));
@@ -98,8 +96,10 @@ export async function surveyInput(
   if (mixed !== undefined && refusesMixed) throw new FanfoldError("INPUT_UNSUPPORTED", mixed);
   if (mixed !== undefined) warn(warning("FORMAT_AMBIGUOUS", mixed));
   // A reader would call a sound file of another format malformed.
-  const explain = (error: unknown): never => {
-    throw mixed === undefined ? error : new FanfoldError("INPUT_UNSUPPORTED", mixed);
+  const explain = async (error: unknown): Promise<never> => {
+    if (mixed !== undefined) throw new FanfoldError("INPUT_UNSUPPORTED", mixed);
+    const isOfBytes = error instanceof FanfoldError && error.code === "INPUT_ENCODING";
+    throw isOfBytes ? await withLineNumber(error, textLines().reader, { ranges: seen }) : error;
   };
   const takeWarnings = collectWarnings();
   const sampled = await surveyFiles(seen, given)
@@ -118,17 +118,15 @@ export async function surveyInput(
     ...(folders.length > 0 && { folders }),
     notes: [...found.notes, ...ofFiles],
     ofFiles,
-    legacy: keepsAuto && others.length === 0 ? await legacyOfSample(found, seen) : undefined,
     files,
     filesSeen: count,
     ...(docs.size > 0 && { omitsDocs: true as const }),
   };
   const prove = found.format === "jsonLines" ? withProvenJson : withProvenFields;
   const proven = withGivenFields(await prove(survey, seen).catch(explain), given);
-  const named = keepsAuto || given.encoding ? proven : await withNamedEncoding(proven, seen);
   return zipped === undefined
-    ? named
-    : { ...named, archives: zipped.archives, files: stored, filesSeen: Math.min(count, stored.length) };
+    ? proven
+    : { ...proven, archives: zipped.archives, files: stored, filesSeen: Math.min(count, stored.length) };
 }
 
 /** Returns the survey of a table with a log, or else the files that are not empty. A store is asked for both at once. */
@@ -171,7 +169,7 @@ async function surveyFiles(files: readonly InputRange[], given: GuessOptions): P
   const isLocked = /\.xls[xm]$/i.test(withoutQuery(files[0]!)) && start.toString("hex", 0, 4) === "d0cf11e0";
   if (isLocked || (await zipKindOf(files[0]!, start)) === "workbook")
     return await surveyXlsx(files, optionsFor("xlsx", given));
-  return await surveyText(files, withAutoEncoding(given));
+  return await surveyText(files, given);
 }
 
 async function surveyText(files: readonly InputRange[], given: GuessOptions): Promise<Findings> {

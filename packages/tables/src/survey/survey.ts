@@ -24,7 +24,6 @@ import {
   splitFields,
   struct,
   type TableKind,
-  type TextDecoding,
   textLines,
   xlsx,
 } from "@fanfold/job";
@@ -84,8 +83,6 @@ export interface Survey extends Findings {
   readonly ofFiles?: readonly Note[];
   /** Set if `files` lacks the documentation that lies among the data. */
   readonly omitsDocs?: true;
-  /** The encoding of a text that begins with ASCII, if later rows of the sample show one. */
-  readonly legacy?: TextDecoding["legacy"];
   /** How many of the input's files were inspected. */
   readonly filesSeen: number;
   /** The value of `Split.data` that is needed to read the files, if any. */
