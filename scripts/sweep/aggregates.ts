@@ -36,7 +36,10 @@ const share = 0.75;
 const aggregates: Readonly<Record<AggregateName, Aggregate>> = {
   count: { kinds: keyKinds, of: (_, all) => all.length },
   sum: { kinds: ["number", "bigint", "decimal"], of: sumOf },
-  mean: { kinds: ["number"], of: (values) => Number(sumOf(values)) / values.length },
+  mean: {
+    kinds: ["number"],
+    of: (values) => (values.length === 0 ? undefined : Number(sumOf(values)) / values.length),
+  },
   min: { kinds: keyKinds, of: (values) => values.sort(compare)[0] },
   max: { kinds: keyKinds, of: (values) => values.sort((a, b) => compare(a, b, -1))[0] },
   countDistinct: { kinds: keyKinds, of: (values) => groupsOf(values, (value) => value).size },
@@ -45,6 +48,7 @@ const aggregates: Readonly<Record<AggregateName, Aggregate>> = {
     kinds: ["number"],
     of(values) {
       const sorted = (values as number[]).filter((value) => !Number.isNaN(value)).sort(compare);
+      if (sorted.length === 0) return undefined;
       return (sorted[(sorted.length - 1) >> 1]! + sorted[sorted.length >> 1]!) / 2;
     },
   },
@@ -52,8 +56,9 @@ const aggregates: Readonly<Record<AggregateName, Aggregate>> = {
     kinds: ["number"],
     of(values) {
       const sorted = (values as number[]).filter((value) => !Number.isNaN(value)).sort(compare);
+      if (sorted.length === 0) return undefined;
       const place = (sorted.length - 1) * share;
-      const [low = Number.NaN, high = Number.NaN] = [sorted[Math.floor(place)], sorted[Math.ceil(place)]];
+      const [low, high] = [sorted[Math.floor(place)]!, sorted[Math.ceil(place)]!];
       need(sorted.every((value) => Math.abs(value) < 1e300));
       return place % 1 === 0.5 ? (low + high) / 2 : low + (place % 1) * (high - low);
     },

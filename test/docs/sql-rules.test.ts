@@ -18,9 +18,9 @@ function run(plan: (left: Table, right: Table) => Table, left: unknown[], right:
 const rowsOf = async (...given: Parameters<typeof run>) => (await run(...given)).outputs.rows;
 const column = (...values: unknown[]) => values.map((x) => ({ x }));
 
-it("aggregates no values to 0 and NaN, and counts rows with missing values", async () => {
+it("aggregates no values to 0 and undefined, and counts rows with missing values", async () => {
   const aggregate = (rows: Table) => rows.groupBy([], { sum: sum("x"), mean: mean("x"), rows: count() });
-  expect(await rowsOf(aggregate, [])).toEqual([{ sum: 0, mean: Number.NaN, rows: 0 }]);
+  expect(await rowsOf(aggregate, [])).toEqual([{ sum: 0, mean: undefined, rows: 0 }]);
   expect(await rowsOf(aggregate, column(null, 4))).toEqual([{ sum: 4, mean: 4, rows: 2 }]);
 });
 

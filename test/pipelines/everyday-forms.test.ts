@@ -254,7 +254,7 @@ it("infers the types of the results", async () => {
     store: string;
     usual: number | undefined;
     latest: Date;
-    high: number;
+    high: number | undefined;
   }>();
   expect(row).toEqual({ month: 0, store: "a", usual: 2, latest: new Date(0), high: 2 });
   const [windowed] = await sales

@@ -52,6 +52,7 @@ function ofAnyColumn({ name, type }: Column): Aggregate[] {
   return [
     { aggregator: count(), sql: "count(*)", type: "number" },
     { aggregator: count((row: Row) => isPresent(row[name])), sql: `count(${name})`, type: "number" },
+    { aggregator: count(name), sql: `count(${name})`, type: "number" },
     { aggregator: presentCount, sql: `count(${name})`, type: "number" },
     { aggregator: countDistinct(name), sql: `count(DISTINCT ${name})`, type: "number" },
     { aggregator: approxDistinct(name), sql: `count(DISTINCT ${name})`, type: "number" },
@@ -88,7 +89,11 @@ function ofNumbers({ name }: Column, other: string, share: number): Aggregate[] 
       sql: `max(${name}, 2)[2]`,
       finish: (rows: Row[]) => rows[1]?.[name],
     },
-    { aggregator: median(name), sql: `median(${name})`, finish: orNull },
+    {
+      aggregator: median(name),
+      sql: `median(${name})`,
+      finish: (value?: number) => (value === undefined ? null : value + 0),
+    },
     { aggregator: variance(name), sql: roundedSql(`var_samp(${name})`), finish: rounded },
     { aggregator: stddev(name), sql: roundedSql(`stddev_samp(${name})`), finish: rounded },
     {

@@ -178,11 +178,14 @@ describe("a comparison of objects", () => {
   });
 });
 
-it("quantiles gives advice if its estimates coincide and the values do not", async () => {
-  const quartiles = (values: number[]) =>
-    codesOf(from(values.map((v) => ({ v }))).groupBy([], { all: quantiles("v", [0.25, 0.5, 0.75]) }));
-  const close = Array.from({ length: 40 }, (_, n) => 5000 + n);
-  expect(await quartiles([1, ...close])).toEqual(["ESTIMATES_EQUAL"]);
-  expect(await quartiles([1, ...close.map(() => 5000), 9000])).toEqual([]);
-  expect(await quartiles(close.map((n) => (n - 5000) ** 2))).toEqual([]);
+it("quantiles gives advice only for many distinct values that are close together", async () => {
+  const quartiles = (length: number, start: number) =>
+    codesOf(
+      from(Array.from({ length }, (_, n) => ({ v: start + n }))).groupBy([], {
+        all: quantiles("v", [0.25, 0.5, 0.75]),
+      }),
+    );
+  expect(await quartiles(4097, 1e9)).toEqual(["ESTIMATE_COARSE"]);
+  expect(await quartiles(4096, 1e9)).toEqual([]);
+  expect(await quartiles(4097, 0)).toEqual([]);
 });

@@ -221,24 +221,17 @@ describe.each([
     expect((await run(plan, sales, shops)).codes).toEqual([code]);
   });
 
-  describe("the NaN of a mean without values", () => {
+  describe("a mean without values", () => {
     const levels = [[1, 3], [2], [3], [4, 8]].map(([day, level]) => ({ day, level }));
     const daily = (rows: Any) => rows.groupBy("day", { level: mean("level") });
     const filled = (rows: Any) => rows.window({ order: "day" }, { level: fillDown("level") });
 
-    it("gets a warning where fillDown or mode takes it for a value", async () => {
-      const usual: Plan = (rows) => daily(rows).groupBy([], { usual: mode("level") });
-      for (const plan of [(rows: Any) => filled(daily(rows)), usual]) {
-        expect((await run(plan, levels)).codes).toEqual(["NULL_AMBIGUOUS"]);
-        expect((await run(plan, [levels[0]!, levels[3]!])).codes).toEqual([]);
-      }
-    });
-
-    it("is filled after the remedy, and a NaN of the input is a value", async () => {
-      const level = (row: Row) => (Number.isNaN(row["level"]) ? undefined : row["level"]);
-      const { rows, codes } = await run((own) => filled(daily(own).withFields({ level })), levels);
+    it("is missing for fillDown and for later aggregators", async () => {
+      const { rows, codes } = await run((own) => filled(daily(own)), levels);
       expect([rows.map((row: Row) => row["level"]), codes]).toEqual([[3, 3, 3, 8], []]);
-      expect((await run(filled, [{ day: 1, level: Number.NaN }])).codes).toEqual([]);
+      const overall: Plan = (own) =>
+        daily(own).groupBy([], { usual: mode("level"), mean: mean("level"), days: count("level") });
+      expect((await run(overall, levels)).rows).toEqual([{ usual: 3, mean: 5.5, days: 2 }]);
     });
   });
 });

@@ -312,7 +312,9 @@ function added(values: unknown[]): number | bigint {
 export const plainAggregators = {
   sum: (of?: unknown) => (values: unknown[]) => added(present(values, of)),
   mean: (of?: unknown) => (values: unknown[]) =>
-    Number(added(present(values, of))) / present(values, of).length,
+    present(values, of).length === 0
+      ? undefined
+      : Number(added(present(values, of))) / present(values, of).length,
   count: (where?: UserFunction) => (values: unknown[]) =>
     values.filter((value) => where === undefined || where(value)).length,
   min: (of?: unknown) => (values: unknown[]) => ranked(present(values, of), -1)[0],

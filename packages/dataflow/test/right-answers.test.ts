@@ -348,10 +348,13 @@ describe("a field that no row has", () => {
     expect((await run(rows, plan)).warnings).toEqual([expect.stringMatching(/"shpo"|misspelled/)]);
   });
 
-  it("is a warning for count, which takes none", async () => {
-    const pipeline = pipelineOf<Row>((rows) => ({ r: rows.groupBy("shop", { n: count("price" as never) }) }));
-    const warnings = compile(pipeline, {}).pipeline?.warnings?.map(({ text }) => text);
-    expect(warnings).toEqual([expect.stringContaining('count("price") counts all values')]);
+  it("fails count, which skips only missing values", async () => {
+    const counted = (field: string) =>
+      run([{ shop: 0 }, { shop: null }, { shop: "" }, {}], (rows) => ({
+        r: rows.groupBy([], { n: count(field) }),
+      }));
+    expect((await counted("shop")).outputs["r"]).toEqual([{ n: 2 }]);
+    await expect(counted("shpo")).rejects.toThrow('"shpo"');
   });
 
   it("is not one that only the last task has", async () => {

@@ -100,7 +100,7 @@ describe("an aggregator in a constant", () => {
       meters: bigint;
       seats: number;
       usual: number;
-      middle: number;
+      middle: number | undefined;
       since: Date;
       tip: Decimal | undefined;
       zones: ("in" | "out")[];
@@ -148,8 +148,8 @@ describe("an aggregator in a constant", () => {
   });
 
   it("can still be replaced by another, or be chosen from a table", async () => {
-    let by = sum("n");
-    by = mean("n");
+    let by = mean("n");
+    by = sum("n");
     const plain: Aggregator<{ n: number }, number> = by;
     const figure = (how: "sum" | "mean") =>
       from([{ n: 4 }]).groupBy([], { plain, chosen: { sum, mean }[how]("n") });

@@ -50,7 +50,6 @@ export { corr, stddev, variance } from "./aggregators/moments.js";
 export { pivot } from "./aggregators/pivot.js";
 export { quantiles } from "./aggregators/quantiles.js";
 export { max, maxBy, min, minBy, type Ordered, topK } from "./aggregators/ranking.js";
-export { withWarningsOf } from "./aggregators/surplus-arguments.js";
 export { type Backoff, backoffMs } from "./backoff.js";
 export {
   type Basis,

@@ -4,16 +4,21 @@ import {
   type Aggregator,
   aggregatorFacts,
   approxDistinct,
+  corr,
   countDistinct,
   defineAggregator,
   distinct,
   max,
   mean,
+  median,
   min,
+  percentile,
   quantiles,
   savedOf,
+  stddev,
   sum,
   topK,
+  variance,
 } from "../src/index.js";
 
 function stateOf(by: Aggregator<never, unknown>, values: readonly unknown[]): unknown {
@@ -103,7 +108,7 @@ describe("approxDistinct", () => {
   });
 });
 
-it("quantiles are within 1 % of the sorted values, however these are split", async () => {
+it("quantiles of few values are exact, however these are split", async () => {
   const ranks = [0, 0.07, 0.5, 0.99, 1];
   const number = fc.oneof(
     fc.integer({ min: -50, max: 50 }),
@@ -117,12 +122,34 @@ it("quantiles are within 1 % of the sorted values, however these are split", asy
       const got = fold(quantiles(ranks), [...values, null, Number.NaN]) as number[];
       for (const [index, rank] of ranks.entries()) {
         const exact = sorted.find((_value, at) => 100 * (at + 1) >= Math.round(100 * rank) * sorted.length)!;
-        expect(Math.abs(got[index]! - exact)).toBeLessThanOrEqual(0.010_000_1 * Math.abs(exact));
+        expect(got[index]).toBe(exact + 0);
       }
       expect(merged(quantiles(ranks), [values.slice(cut), values.slice(0, cut)])).toEqual(got);
     },
   );
   await fc.assert(property);
+});
+
+it("quantiles of many values are within 1 %, however these are split", () => {
+  const [by, values] = [quantiles([0, 0.3, 0.9, 1]), Array.from({ length: 6000 }, (_, n) => n - 999)];
+  const got = fold(by, values) as number[];
+  for (const [n, exact] of [-999, 800, 4400, 5000].entries())
+    expect(Math.abs(got[n]! / exact - 1)).toBeLessThanOrEqual(0.010_000_1);
+  for (const cut of [10, 3000, 5990])
+    expect(merged(by, [values.slice(0, cut), values.slice(cut)])).toEqual(got);
+});
+
+it("gives undefined where SQL gives NULL", () => {
+  const given = [mean(), median(), percentile(0.9), variance(), stddev()].map((by) => fold(by, [null]));
+  expect([...given, ...(fold(quantiles([0.5]), []) as unknown[]), fold(stddev(), [1])]).toEqual(
+    Array(7).fill(undefined),
+  );
+  expect(
+    fold(corr("a", "b"), [
+      { a: 1, b: 1 },
+      { a: 1, b: 2 },
+    ]),
+  ).toBeUndefined();
 });
 
 it("defineAggregator refuses a function that is missing, misspelled or returns no state", () => {

@@ -74,7 +74,7 @@ describe("several aggregators in one pass", () => {
 
   it("of nothing are what each is of nothing", () => {
     const nothing = fold(all([count(), sum(), mean(), min(), first(), collect()]), []);
-    expect(nothing).toEqual([0, 0, Number.NaN, undefined, undefined, []]);
+    expect(nothing).toEqual([0, 0, undefined, undefined, undefined, []]);
   });
 
   it("keep names that mean something to objects", () => {

@@ -83,7 +83,9 @@ compiles("the aggregators take the fields of the rows", ({ sales }) => {
       ...pivot("shop", ["north", "south"], sum("price")),
     }),
   );
-  expectTypeOf([row.middle, row.spread, row.r, row.north, row.south]).toEqualTypeOf<number[]>();
+  expectTypeOf([row.middle, row.north, row.south]).toEqualTypeOf<number[]>();
+  expectTypeOf(row.spread).toEqualTypeOf<number | undefined>();
+  expectTypeOf(row.r).toEqualTypeOf<number | undefined>();
   expectTypeOf(row.best).toEqualTypeOf<Sale | undefined>();
   expectTypeOf(rowOf(sales.groupBy("day", pivot("shop", ["north"], sum("price")))).north).toBeNumber();
   expectTypeOf(rowOf(sales.groupBy("day", pivot("id", [1, 2], count())))[2]).toBeNumber();

@@ -177,7 +177,7 @@ export class Totals extends NumberStates {
     const { numbers } = this.cells;
     const at = this.at(group);
     const sum = numbers[at]! + numbers[at + 1]!;
-    if (this.hasOther(group) || !Number.isFinite(sum))
+    if (this.hasOther(group) || !Number.isFinite(sum) || (this.#isMean && numbers[at + 2] === 0))
       return this.part.by.finish(this.settled(group) as never);
     return this.#isMean ? sum / numbers[at + 2]! : sum;
   }

@@ -2,7 +2,7 @@
  * Implements the window functions. Each computes one field of `window()` from the rows of a group, which it
  * receives in sorted order.
  */
-import { type Aggregator, type AggregatorRoom, asDate, isMissing, type Warning, warnJob } from "@fanfold/job";
+import { type Aggregator, type AggregatorRoom, asDate, isMissing } from "@fanfold/job";
 import type { StepOf, WindowField } from "@fanfold/planner";
 import { HeldValues } from "../aggregate/held-values.js";
 import { resultSoFar, slidingFrame } from "../aggregate/sliding-frame.js";
@@ -37,7 +37,7 @@ type Of<T extends WindowField["type"]> = WindowField & { readonly type: T };
 
 export function windowColumn(
   field: WindowField,
-  { order, computed, ifNaN }: StepOf<"window">,
+  { order }: StepOf<"window">,
   deque: NewDeque,
   room: AggregatorRoom,
 ): WindowColumn {
@@ -51,7 +51,7 @@ export function windowColumn(
     case "lead":
       return lead(field as Of<"lead">, deque());
     case "fillDown":
-      return fillDown(field, ifNaN?.[computed.indexOf(field)]);
+      return fillDown(field);
     case "running":
       return running(field.by);
     case "overGroup":
@@ -106,7 +106,7 @@ function lead({ field, rows }: Of<"lead">, values: SpillingDeque<unknown>): Wind
   };
 }
 
-function fillDown({ field }: Of<"fillDown">, ifNaN: Warning | undefined): WindowColumn {
+function fillDown({ field }: Of<"fillDown">): WindowColumn {
   const get = getterOf(field);
   let latest: unknown;
   return {
@@ -116,7 +116,6 @@ function fillDown({ field }: Of<"fillDown">, ifNaN: Warning | undefined): Window
     next(row) {
       const value = get(row);
       if (!isMissing(value)) latest = value;
-      if (ifNaN !== undefined && Number.isNaN(value)) warnJob(ifNaN);
       return latest ?? value;
     },
   };

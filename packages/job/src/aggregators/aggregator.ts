@@ -73,6 +73,7 @@ export type AggregatorKind =
   | "sum"
   | "count"
   | "countWhere"
+  | "countPresent"
   | "countDistinct"
   | "approxDistinct"
   | "min"
@@ -103,6 +104,12 @@ export type WithField<F extends string, T> = { readonly [N in F]: T };
 /** The names of the fields of `T` whose values are `V` or missing. */
 export type FieldOf<T, V = unknown> = keyof { [N in keyof T as T[N] extends V | Missing ? N : never]: 1 } &
   string;
+
+/**
+ * A field or a function that gives a `V` for each `T`. A group has at least one value, so its mean is then never missing.
+ */
+export type AlwaysOf<T, V> =
+  NoInfer<keyof { [N in keyof T as T[N] extends V ? N : never]: 1 } & string> | ((value: T) => V);
 
 /**
  * The field `F` of rows with an index signature, which do not extend `WithField`. An overload with it has a third type

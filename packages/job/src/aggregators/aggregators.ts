@@ -9,6 +9,7 @@ import { isPromiseObject } from "../values/realms.js";
 import type {
   Aggregator,
   AggregatorRoom,
+  AlwaysOf,
   Combiner,
   FieldOf,
   Missing,
@@ -20,7 +21,7 @@ import { ofField, type Taken } from "./composition.js";
 import { distinctIdentityOf } from "./distinct-identity.js";
 import { ExactSum } from "./exact-sum.js";
 import type { Takes } from "./row-results.js";
-import { withSurplus } from "./surplus-arguments.js";
+import { refuseSurplus } from "./surplus-arguments.js";
 
 /** The exact sum of numbers, bigints and Decimals, and their count. */
 class Total {
@@ -107,7 +108,7 @@ type SavedTotal = readonly [count: number, others: bigint | Decimal | undefined,
 
 function totalling(
   kind: "sum" | "mean",
-  finish: (total: Total) => number | bigint | Decimal,
+  finish: (total: Total) => number | bigint | Decimal | undefined,
 ): Aggregator<never, unknown> {
   return {
     kind,
@@ -160,7 +161,8 @@ export function sum(of?: Taken, ...surplus: unknown[]): Aggregator<never, unknow
     if (!parts.every(Number.isInteger)) return total.exact().value;
     return parts.reduce((whole, part) => whole + BigInt(part), total.bigints);
   });
-  return withSurplus("sum", surplus, ofField(of, { ...by, combinable: true }));
+  refuseSurplus("sum", surplus);
+  return ofField(of, { ...by, combinable: true });
 }
 
 /** The digits that are added to the scale of a mean, so that it is as exact as a double can be. */
@@ -168,39 +170,35 @@ const meanDigits = 40;
 
 /**
  * Computes the mean of numbers, bigints or Decimals, from their exact sum. Missing values are skipped, and the mean of
- * no values is `NaN`.
+ * no values is `undefined`.
  *
  * @example
  * sales.total("result", mean("price"))
  * // 5
  */
 export function mean(): Aggregator<number | bigint | Missing, number>;
+export function mean<V>(of: AlwaysOf<V, number | bigint | Decimal>): Aggregator<V, number>;
 export function mean<V>(
   of: NoInfer<FieldOf<V, number | bigint | Decimal>> | ((value: V) => number | bigint | Decimal | Missing),
-): Aggregator<V, number>;
+): Aggregator<V, number | undefined>;
 export function mean<F extends string, _Inferred>(
   field: F,
 ): Aggregator<WithField<F, number | bigint | Missing>, number> & Takes<"mean", F>;
 export function mean<F extends string>(field: F): Aggregator<WithField<F, number | bigint | Missing>, number>;
 export function mean<F extends string>(field: F): Aggregator<WithField<F, number | Missing>, number>;
 export function mean(of?: Taken, ...surplus: unknown[]): Aggregator<never, unknown> {
-  return withSurplus(
-    "mean",
-    surplus,
-    ofField(
-      of,
-      totalling("mean", (total) =>
-        total.decimals === undefined
-          ? total.exact().dividedBy(total.count)
-          : Number(total.decimal!.dividedBy(total.count, total.decimal!.scale + meanDigits)),
-      ),
-    ),
-  );
+  refuseSurplus("mean", surplus);
+  const by = totalling("mean", (total) => {
+    if (total.count === 0) return undefined;
+    if (total.decimals === undefined) return total.exact().dividedBy(total.count);
+    return Number(total.decimal!.dividedBy(total.count, total.decimal!.scale + meanDigits));
+  });
+  return ofField(of, by);
 }
 
 /**
- * Counts all values, or those for which `where` is true. It cannot be a combiner; for that, emit 1 and use
- * `sum()`.
+ * Counts all values, those for which `where` is true, or, as in SQL, those whose `field` is not missing. It cannot be a
+ * combiner; for that, emit 1 and use `sum()`.
  *
  * @example
  * sales.total("result", count((sale) => sale.price > 2))
@@ -208,11 +206,10 @@ export function mean(of?: Taken, ...surplus: unknown[]): Aggregator<never, unkno
  */
 export function count(): Aggregator<unknown, number>;
 export function count<V>(where: (value: V) => boolean): Aggregator<V, number>;
-export function count(where?: (value: never) => boolean, ...surplus: unknown[]): Aggregator<never, number> {
-  return withSurplus("count", surplus, counter(where));
-}
-
-function counter(where: ((value: never) => boolean) | undefined): Aggregator<never, number> {
+export function count<V>(field: NoInfer<FieldOf<V>>): Aggregator<V, number>;
+export function count<F extends string>(field: F): Aggregator<WithField<F, unknown>, number>;
+export function count(where?: Taken, ...surplus: unknown[]): Aggregator<never, number> {
+  refuseSurplus("count", surplus);
   const counting = {
     initial: () => 0,
     merge: (state: number, later: number) => state + later,
@@ -224,14 +221,15 @@ function counter(where: ((value: never) => boolean) | undefined): Aggregator<nev
       kind: "countWhere",
       add: (state: number, is) => state + countOfCondition(is),
     });
+  if (typeof where === "string" && where !== "*")
+    return ofField(where, {
+      ...counting,
+      kind: "countPresent",
+      add: (state: number, value) => (isMissing(value) ? state : state + 1),
+    });
   return {
     ...counting,
     kind: "count",
-    ...(typeof where === "string" && {
-      warnings: [
-        `count(${JSON.stringify(where)}) counts all values, including those where that field is missing. Pass a condition instead, as in count((row) => row.price != null).`,
-      ],
-    }),
     add: (state: number) => state + 1,
     addNumbers: (state: number, numbers) => state + numbers.count,
   };
@@ -255,18 +253,15 @@ export function first<F extends string, T extends Partial<WithField<F, unknown>>
 ): Aggregator<T, T[F]> & Takes<"one", F>;
 export function first(of?: Taken, ...surplus: unknown[]): Aggregator<never, unknown> {
   type State = readonly [unknown] | undefined;
-  return withSurplus(
-    "first",
-    surplus,
-    ofField(of, {
-      kind: "first",
-      combinable: true,
-      initial: () => undefined,
-      add: (state: State, value) => state ?? [copyOf(value)],
-      merge: (state: State, later: State) => state ?? later,
-      finish: (state: State) => state?.[0],
-    }),
-  );
+  refuseSurplus("first", surplus);
+  return ofField(of, {
+    kind: "first",
+    combinable: true,
+    initial: () => undefined,
+    add: (state: State, value) => state ?? [copyOf(value)],
+    merge: (state: State, later: State) => state ?? later,
+    finish: (state: State) => state?.[0],
+  });
 }
 
 /**
@@ -286,17 +281,14 @@ export function last<F extends string, T extends Partial<WithField<F, unknown>> 
 ): Aggregator<T, T[F]> & Takes<"one", F>;
 export function last(of?: Taken, ...surplus: unknown[]): Aggregator<never, unknown> {
   type State = readonly [unknown] | undefined;
-  return withSurplus(
-    "last",
-    surplus,
-    ofField(of, {
-      kind: "last",
-      initial: () => undefined,
-      add: (_state: State, value) => [copyOf(value)],
-      merge: (state: State, later: State) => later ?? state,
-      finish: (state: State) => state?.[0],
-    }),
-  );
+  refuseSurplus("last", surplus);
+  return ofField(of, {
+    kind: "last",
+    initial: () => undefined,
+    add: (_state: State, value) => [copyOf(value)],
+    merge: (state: State, later: State) => later ?? state,
+    finish: (state: State) => state?.[0],
+  });
 }
 
 /**
@@ -315,19 +307,16 @@ export function collect<F extends string, T extends Partial<WithField<F, unknown
   field: F,
 ): Aggregator<T, T[F][]> & Takes<"list", F>;
 export function collect(of?: Taken, ...surplus: unknown[]): Aggregator<never, unknown[]> {
-  return withSurplus(
-    "collect",
-    surplus,
-    ofField(of, {
-      kind: "collect",
-      initial: () => [],
-      add: (state: unknown[], value) => {
-        state.push(value);
-        return state;
-      },
-      finish: (state: unknown[]) => state,
-    }),
-  );
+  refuseSurplus("collect", surplus);
+  return ofField(of, {
+    kind: "collect",
+    initial: () => [],
+    add: (state: unknown[], value) => {
+      state.push(value);
+      return state;
+    },
+    finish: (state: unknown[]) => state,
+  });
 }
 
 /**
@@ -347,19 +336,16 @@ export function distinct<F extends string, T extends Partial<WithField<F, StepKe
   field: F,
 ): Aggregator<T, T[F][]>;
 export function distinct(of?: Taken, ...surplus: unknown[]): Aggregator<never, unknown[]> {
-  return withSurplus(
-    "distinct",
-    surplus,
-    ofField(of, {
-      kind: "distinct",
-      initial: () => new Map(),
-      add: (state: Map<unknown, unknown>, value) => {
-        state.getOrInsert(distinctIdentityOf(value), value);
-        return state;
-      },
-      finish: (state: Map<unknown, unknown>) => [...state.values()],
-    }),
-  );
+  refuseSurplus("distinct", surplus);
+  return ofField(of, {
+    kind: "distinct",
+    initial: () => new Map(),
+    add: (state: Map<unknown, unknown>, value) => {
+      state.getOrInsert(distinctIdentityOf(value), value);
+      return state;
+    },
+    finish: (state: Map<unknown, unknown>) => [...state.values()],
+  });
 }
 
 /**
@@ -373,22 +359,19 @@ export function distinct(of?: Taken, ...surplus: unknown[]): Aggregator<never, u
 export function countDistinct<V>(of?: NoInfer<FieldOf<V>> | ((value: V) => unknown)): Aggregator<V, number>;
 export function countDistinct<F extends string>(field: F): Aggregator<WithField<F, unknown>, number>;
 export function countDistinct(of?: Taken, ...surplus: unknown[]): Aggregator<never, number> {
-  return withSurplus(
-    "countDistinct",
-    surplus,
-    ofField(of, {
-      kind: "countDistinct",
-      isSpread: true,
-      initial: (room) => new Identities(room),
-      add: (state: Identities, value) => (isMissing(value) ? state : state.add(distinctIdentityOf(value))),
-      save: ({ few, many }: Identities) => (many === undefined ? few : [...(many as Set<unknown>)]),
-      merge: (state: Identities, later: readonly unknown[]) => {
-        for (const identity of later) state.add(identity);
-        return state;
-      },
-      finish: ({ few, many }: Identities) => many?.size ?? few.length,
-    }),
-  );
+  refuseSurplus("countDistinct", surplus);
+  return ofField(of, {
+    kind: "countDistinct",
+    isSpread: true,
+    initial: (room) => new Identities(room),
+    add: (state: Identities, value) => (isMissing(value) ? state : state.add(distinctIdentityOf(value))),
+    save: ({ few, many }: Identities) => (many === undefined ? few : [...(many as Set<unknown>)]),
+    merge: (state: Identities, later: readonly unknown[]) => {
+      for (const identity of later) state.add(identity);
+      return state;
+    },
+    finish: ({ few, many }: Identities) => many?.size ?? few.length,
+  });
 }
 
 /**

@@ -12,7 +12,7 @@ import { hashOf } from "../values/value-hash.js";
 import type { Aggregator, FieldOf, WithField } from "./aggregator.js";
 import { ofField, type Taken } from "./composition.js";
 import { distinctIdentityOf } from "./distinct-identity.js";
-import { withSurplus } from "./surplus-arguments.js";
+import { refuseSurplus } from "./surplus-arguments.js";
 
 /** The number of HyperLogLog registers. The standard error of the estimate is 1.04 / √registers. */
 const registers = 2 ** 14;
@@ -35,29 +35,26 @@ type Sketch = Set<number> | Uint8Array;
 export function approxDistinct<V>(of?: NoInfer<FieldOf<V>> | ((value: V) => unknown)): Aggregator<V, number>;
 export function approxDistinct<F extends string>(field: F): Aggregator<WithField<F, unknown>, number>;
 export function approxDistinct(of?: Taken, ...surplus: unknown[]): Aggregator<never, number> {
-  return withSurplus(
-    "approxDistinct",
-    surplus,
-    ofField(of, {
-      kind: "approxDistinct",
-      initial: () => new Set(),
-      add: (sketch: Sketch, value) => {
-        if (isMissing(value)) return sketch;
-        const identity = distinctIdentityOf(value);
-        return added(
-          sketch,
-          (hashOf(identity, 1) & (registers - 1)) * 2 ** rankBits + (hashOf(identity, 2) >>> 0),
-        );
-      },
-      merge: (sketch: Sketch, later: Sketch) => {
-        if (isSetObject(later)) return [...later].reduce(added, sketch);
-        if (isSetObject(sketch)) return [...sketch].reduce<Sketch>(added, later);
-        for (let i = 0; i < registers; i++) sketch[i] = Math.max(sketch[i]!, later[i]!);
-        return sketch;
-      },
-      finish: (sketch: Sketch) => (isSetObject(sketch) ? sketch.size : Math.round(estimateOf(sketch))),
-    }),
-  );
+  refuseSurplus("approxDistinct", surplus);
+  return ofField(of, {
+    kind: "approxDistinct",
+    initial: () => new Set(),
+    add: (sketch: Sketch, value) => {
+      if (isMissing(value)) return sketch;
+      const identity = distinctIdentityOf(value);
+      return added(
+        sketch,
+        (hashOf(identity, 1) & (registers - 1)) * 2 ** rankBits + (hashOf(identity, 2) >>> 0),
+      );
+    },
+    merge: (sketch: Sketch, later: Sketch) => {
+      if (isSetObject(later)) return [...later].reduce(added, sketch);
+      if (isSetObject(sketch)) return [...sketch].reduce<Sketch>(added, later);
+      for (let i = 0; i < registers; i++) sketch[i] = Math.max(sketch[i]!, later[i]!);
+      return sketch;
+    },
+    finish: (sketch: Sketch) => (isSetObject(sketch) ? sketch.size : Math.round(estimateOf(sketch))),
+  });
 }
 
 function added(sketch: Sketch, hash: number): Sketch {

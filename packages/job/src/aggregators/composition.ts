@@ -11,7 +11,6 @@ import { isErrorObject } from "../values/realms.js";
 import { type Aggregator, type AggregatorKind, isAsyncFunction, type NumberSummary } from "./aggregator.js";
 import { aggregatorFacts } from "./aggregator-facts.js";
 import type { PivotOf } from "./row-results.js";
-import { withWarningsOf } from "./surplus-arguments.js";
 
 /** The part of each value that an aggregator takes: a field, or the result of a function. */
 export type Taken = string | ((value: never) => unknown);
@@ -94,7 +93,7 @@ export function all(aggregators: object): Aggregator<never, unknown> {
   // Copying a template is several times faster than `Object.fromEntries`, and also makes `__proto__` an own
   // field.
   const template = Array.isArray(aggregators) ? undefined : Object.fromEntries(given);
-  const whole = composed(
+  return composed(
     given.flatMap(([, by]) => partsOf(by)),
     (results) => {
       const values = (template === undefined ? [] : { ...template }) as Record<string, unknown>;
@@ -105,10 +104,6 @@ export function all(aggregators: object): Aggregator<never, unknown> {
       }
       return values;
     },
-  );
-  return withWarningsOf(
-    given.map(([, by]) => by),
-    whole,
   );
 }
 
@@ -147,7 +142,8 @@ export function checkTaken(kind: AggregatorKind, taken: unknown): void {
 
 /** Returns the public function name of an aggregator kind. */
 export function aggregatorName(kind: AggregatorKind): string {
-  return kind === "countWhere" ? "count" : kind === "own" ? "defineAggregator" : kind;
+  if (kind === "countWhere" || kind === "countPresent") return "count";
+  return kind === "own" ? "defineAggregator" : kind;
 }
 
 /** Whether map tasks can reduce the values of a key to a few numbers, which kernels can do. */

@@ -58,7 +58,7 @@ interface Tallies {
 /** Each field takes up to 16 KiB, and a task sends all of them as one value. */
 const fieldsMax = 2_000;
 const sketching: Aggregator<unknown, number> = /* @__PURE__ */ approxDistinct();
-const averaging = /* @__PURE__ */ mean() as Aggregator<unknown, number>;
+const averaging = /* @__PURE__ */ mean() as Aggregator<unknown, number | undefined>;
 
 /** @param planned the fields that the plan knows, with their types if it knows those too */
 export function describing(

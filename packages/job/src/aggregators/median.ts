@@ -2,10 +2,11 @@
 
 import { FanfoldError } from "../errors/fanfold-error.js";
 import { isMissing } from "../values/key-order.js";
-import type { Aggregator, AggregatorRoom, FieldOf, Missing, WithField } from "./aggregator.js";
+import type { Aggregator, AggregatorRoom, AlwaysOf, FieldOf, Missing, WithField } from "./aggregator.js";
 import { ofField, type Taken } from "./composition.js";
 import { numberOf } from "./moments.js";
-import { withSurplus } from "./surplus-arguments.js";
+import type { Takes } from "./row-results.js";
+import { refuseSurplus } from "./surplus-arguments.js";
 
 /** The most numbers that are held in memory. More move to the storage that spills to disk (`AggregatorRoom`), if there is one. */
 const heldMax = 4096;
@@ -37,8 +38,8 @@ class Numbers {
   }
 
   /** Returns the number at this share of the sorted list, interpolated between its neighbours. */
-  at(share: number): number {
-    if (this.#count === 0) return Number.NaN;
+  at(share: number): number | undefined {
+    if (this.#count === 0) return undefined;
     const place = (this.#count - 1) * share;
     const ranks = [Math.floor(place), Math.ceil(place)];
     const [low, high] = (this.#stored?.atRanks(ranks) ?? this.#heldAt(ranks)) as readonly [number, number];
@@ -70,21 +71,23 @@ class Numbers {
 
 /**
  * Finds the exact median: the middle value, or the mean of the two middle ones. Missing values and `NaN` are
- * skipped, and the median of no values is `NaN`. If the values do not fit in memory, they spill to disk.
+ * skipped, and the median of no values is `undefined`. If the values do not fit in memory, they spill to disk.
  *
  * @example
  * sales.total("result", median("price"))
  * // 5
  */
 export function median(): Aggregator<number | bigint | Missing, number>;
+export function median<V>(of: AlwaysOf<V, number | bigint>): Aggregator<V, number>;
 export function median<V>(
   of: NoInfer<FieldOf<V, number | bigint>> | ((value: V) => number | bigint | Missing),
-): Aggregator<V, number>;
+): Aggregator<V, number | undefined>;
 export function median<F extends string>(
   field: F,
-): Aggregator<WithField<F, number | bigint | Missing>, number>;
-export function median(of?: Taken, ...surplus: unknown[]): Aggregator<never, number> {
-  return withSurplus("median", surplus, ofField(of, atShare("median", 0.5)));
+): Aggregator<WithField<F, number | bigint | Missing>, number> & Takes<"middle", F>;
+export function median(of?: Taken, ...surplus: unknown[]): Aggregator<never, number | undefined> {
+  refuseSurplus("median", surplus);
+  return ofField(of, atShare("median", 0.5));
 }
 
 /**
@@ -97,15 +100,16 @@ export function median(of?: Taken, ...surplus: unknown[]): Aggregator<never, num
  * // 6.5
  */
 export function percentile(share: number): Aggregator<number | bigint | Missing, number>;
+export function percentile<V>(of: AlwaysOf<V, number | bigint>, share: number): Aggregator<V, number>;
 export function percentile<V>(
   of: NoInfer<FieldOf<V, number | bigint>> | ((value: V) => number | bigint | Missing),
   share: number,
-): Aggregator<V, number>;
+): Aggregator<V, number | undefined>;
 export function percentile<F extends string>(
   field: F,
   share: number,
-): Aggregator<WithField<F, number | bigint | Missing>, number>;
-export function percentile(...given: readonly unknown[]): Aggregator<never, number> {
+): Aggregator<WithField<F, number | bigint | Missing>, number> & Takes<"middle", F>;
+export function percentile(...given: readonly unknown[]): Aggregator<never, number | undefined> {
   const share = given.at(-1);
   if (typeof share !== "number" || !(share >= 0 && share <= 1) || given.length > 2)
     throw new FanfoldError(
@@ -116,7 +120,7 @@ export function percentile(...given: readonly unknown[]): Aggregator<never, numb
   return ofField(of, { ...atShare("percentile", share), args: [share] });
 }
 
-function atShare(kind: "median" | "percentile", share: number): Aggregator<never, number> {
+function atShare(kind: "median" | "percentile", share: number): Aggregator<never, number | undefined> {
   return {
     kind,
     initial: (room) => new Numbers(room),

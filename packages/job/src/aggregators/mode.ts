@@ -6,7 +6,7 @@ import { compareKeys, identityOf, isMissing } from "../values/key-order.js";
 import type { Aggregator, AggregatorRoom, UntypedField, WithField } from "./aggregator.js";
 import { ofField, type Taken } from "./composition.js";
 import { checkOrdered } from "./ranking.js";
-import { withSurplus } from "./surplus-arguments.js";
+import { refuseSurplus } from "./surplus-arguments.js";
 
 /** The most distinct values that are counted here, with and without storage that spills to disk. */
 const heldMax = { withRoom: 1024, without: 2 ** 15 };
@@ -85,22 +85,19 @@ export function mode<F extends string, T extends Partial<WithField<F, StepKey | 
   field: F,
 ): Aggregator<T, Present<T[F]>>;
 export function mode(of?: Taken, ...surplus: unknown[]): Aggregator<never, unknown> {
-  return withSurplus(
-    "mode",
-    surplus,
-    ofField(of, {
-      kind: "mode",
-      initial: (room) => new Counts(room),
-      add(counts: Counts, value: unknown) {
-        if (isMissing(value)) return counts;
-        if (typeof value === "object" || typeof value === "function") checkOrdered(value, "mode");
-        return counts.add(value === 0 ? 0 : value, 1);
-      },
-      save: (counts: Counts) => counts.saved,
-      merge: (counts: Counts, later: Listed) => counts.addAll(later),
-      finish: (counts: Counts) => counts.mode,
-    }),
-  );
+  refuseSurplus("mode", surplus);
+  return ofField(of, {
+    kind: "mode",
+    initial: (room) => new Counts(room),
+    add(counts: Counts, value: unknown) {
+      if (isMissing(value)) return counts;
+      if (typeof value === "object" || typeof value === "function") checkOrdered(value, "mode");
+      return counts.add(value === 0 ? 0 : value, 1);
+    },
+    save: (counts: Counts) => counts.saved,
+    merge: (counts: Counts, later: Listed) => counts.addAll(later),
+    finish: (counts: Counts) => counts.mode,
+  });
 }
 
 type Present<V> = V extends null ? undefined : V;

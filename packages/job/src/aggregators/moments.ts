@@ -9,7 +9,7 @@ import type { Aggregator, FieldOf, Missing, WithField } from "./aggregator.js";
 import { notNumeric } from "./aggregators.js";
 import { ofField, type RowAggregator, type Taken, takenOf, thrownInField } from "./composition.js";
 import { ExactSum } from "./exact-sum.js";
-import { withSurplus } from "./surplus-arguments.js";
+import { refuseSurplus } from "./surplus-arguments.js";
 
 type Numeric = number | bigint;
 
@@ -85,7 +85,7 @@ export function numberOf(value: unknown, kind: string): number {
   throw notNumeric(kind, value);
 }
 
-function spread(kind: "variance" | "stddev"): Aggregator<never, number> {
+function spread(kind: "variance" | "stddev"): Aggregator<never, number | undefined> {
   return {
     kind,
     ...summing(ofY),
@@ -97,7 +97,8 @@ function spread(kind: "variance" | "stddev"): Aggregator<never, number> {
     },
     finish: (moments: Moments) => {
       const { count } = moments;
-      const result = count < 2 ? Number.NaN : ownSpreadOf(moments, ofX) / (count * (count - 1));
+      if (count < 2) return undefined;
+      const result = ownSpreadOf(moments, ofX) / (count * (count - 1));
       return kind === "variance" ? result : Math.sqrt(result);
     },
   };
@@ -105,19 +106,22 @@ function spread(kind: "variance" | "stddev"): Aggregator<never, number> {
 
 /**
  * Computes the variance of a sample, like SQL's `var_samp`, from exact sums of the values as doubles. Missing
- * values are skipped. The result is `NaN` for fewer than two values, or if their squares overflow.
+ * values are skipped. The result is `undefined` for fewer than two values, and `NaN` if their squares overflow.
  *
  * @example
  * sales.total("result", variance("price"))
  * // 9
  */
-export function variance(): Aggregator<Numeric | Missing, number>;
+export function variance(): Aggregator<Numeric | Missing, number | undefined>;
 export function variance<V>(
   of: NoInfer<FieldOf<V, Numeric>> | ((value: V) => Numeric | Missing),
-): Aggregator<V, number>;
-export function variance<F extends string>(field: F): Aggregator<WithField<F, Numeric | Missing>, number>;
-export function variance(of?: Taken, ...surplus: unknown[]): Aggregator<never, number> {
-  return withSurplus("variance", surplus, ofField(of, spread("variance")));
+): Aggregator<V, number | undefined>;
+export function variance<F extends string>(
+  field: F,
+): Aggregator<WithField<F, Numeric | Missing>, number | undefined>;
+export function variance(of?: Taken, ...surplus: unknown[]): Aggregator<never, number | undefined> {
+  refuseSurplus("variance", surplus);
+  return ofField(of, spread("variance"));
 }
 
 /**
@@ -127,31 +131,38 @@ export function variance(of?: Taken, ...surplus: unknown[]): Aggregator<never, n
  * sales.total("result", stddev("price"))
  * // 3
  */
-export function stddev(): Aggregator<Numeric | Missing, number>;
+export function stddev(): Aggregator<Numeric | Missing, number | undefined>;
 export function stddev<V>(
   of: NoInfer<FieldOf<V, Numeric>> | ((value: V) => Numeric | Missing),
-): Aggregator<V, number>;
-export function stddev<F extends string>(field: F): Aggregator<WithField<F, Numeric | Missing>, number>;
-export function stddev(of?: Taken, ...surplus: unknown[]): Aggregator<never, number> {
-  return withSurplus("stddev", surplus, ofField(of, spread("stddev")));
+): Aggregator<V, number | undefined>;
+export function stddev<F extends string>(
+  field: F,
+): Aggregator<WithField<F, Numeric | Missing>, number | undefined>;
+export function stddev(of?: Taken, ...surplus: unknown[]): Aggregator<never, number | undefined> {
+  refuseSurplus("stddev", surplus);
+  return ofField(of, spread("stddev"));
 }
 
 /**
  * Computes Pearson's correlation of two fields, from exact sums. Rows in which either is missing are skipped.
- * The result is `NaN` unless both fields vary.
+ * The result is `undefined` unless both fields vary.
  *
  * @example
- * sales.total("result", corr("day", "price")).map((r) => r.toFixed(3))
+ * sales.total("result", corr("day", "price")).map((r) => r?.toFixed(3))
  * // "0.866"
  */
 export function corr<V>(
   a: NoInfer<FieldOf<V, Numeric>>,
   b: NoInfer<FieldOf<V, Numeric>>,
-): Aggregator<V, number>;
-export function corr<F extends string>(a: F, b: F): Aggregator<WithField<F, Numeric | Missing>, number>;
-export function corr(a: string, b: string, ...surplus: unknown[]): Aggregator<never, number> {
+): Aggregator<V, number | undefined>;
+export function corr<F extends string>(
+  a: F,
+  b: F,
+): Aggregator<WithField<F, Numeric | Missing>, number | undefined>;
+export function corr(a: string, b: string, ...surplus: unknown[]): Aggregator<never, number | undefined> {
   if (typeof a !== "string" || typeof b !== "string")
     throw new FanfoldError("JOB_INVALID", 'corr: pass the names of two fields, as in corr("price", "units")');
+  refuseSurplus("corr", surplus);
   const numberIn = (row: unknown, field: string): number | undefined => {
     const value = takenOf(row, field);
     try {
@@ -160,7 +171,7 @@ export function corr(a: string, b: string, ...surplus: unknown[]): Aggregator<ne
       throw thrownInField(thrown, field);
     }
   };
-  const correlation: RowAggregator<number> = {
+  const correlation: RowAggregator<number | undefined> = {
     kind: "corr",
     fields: [a, b],
     args: [a, b],
@@ -177,10 +188,11 @@ export function corr(a: string, b: string, ...surplus: unknown[]): Aggregator<ne
     },
     finish: (moments: Moments) => {
       const [x, y] = [ownSpreadOf(moments, ofX), ownSpreadOf(moments, ofY)];
+      if (x === 0 || y === 0) return undefined;
       // A single square root gives exactly 1 for equal fields, but the product can overflow or underflow.
       const scale = x * y > 1e-300 && x * y < 1e300 ? Math.sqrt(x * y) : Math.sqrt(x) * Math.sqrt(y);
       return Math.max(-1, Math.min(1, spreadOf(moments, ofX, ofY, ofPairs) / scale));
     },
   };
-  return withSurplus("corr", surplus, correlation);
+  return correlation;
 }

@@ -5,7 +5,7 @@ import { asDate, type TemporalTime } from "../values/temporal.js";
 import type { Aggregator, FieldOf, Missing, WithField } from "./aggregator.js";
 import { aggregatorSignature, type RowAggregator, savedOf, takenOf } from "./composition.js";
 import type { NotesOf } from "./row-results.js";
-import { withSurplus, withWarningsOf } from "./surplus-arguments.js";
+import { refuseSurplus } from "./surplus-arguments.js";
 
 type Label = string | number;
 
@@ -41,12 +41,8 @@ export function pivot(
       "JOB_INVALID",
       'pivot: pass a field, a list of its values and an aggregator, as in pivot("kind", ["books", "toys"], sum("amount"))',
     );
-  return Object.fromEntries(
-    values.map((value) => [
-      value,
-      withSurplus("pivot", surplus, withWarningsOf([by], ofRowsWith(field, value, by))),
-    ]),
-  );
+  refuseSurplus("pivot", surplus);
+  return Object.fromEntries(values.map((value) => [value, ofRowsWith(field, value, by)]));
 }
 
 function ofRowsWith(field: string, value: Label, by: Aggregator<unknown, unknown>): RowAggregator<unknown> {

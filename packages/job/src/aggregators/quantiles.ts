@@ -1,15 +1,15 @@
 /**
- * `quantiles`: DDSketch (Masson, Rim and Lee, 2019). Values are counted in buckets whose bounds grow geometrically. Buckets are never
- * collapsed, so the result is the same however the input is split; a million-fold range of values takes 700 of them.
+ * `quantiles`: exact counts while the values are few, and then DDSketch (Masson, Rim and Lee, 2019), which counts in buckets whose bounds grow
+ * geometrically. Buckets are never collapsed, so the result is the same however the input is split; a million-fold range of values takes 700 of them.
  */
 
 import { FanfoldError } from "../errors/fanfold-error.js";
 import { warnJob } from "../job-warnings.js";
 import { isMissing, isNumeric } from "../values/key-order.js";
-import type { Aggregator, FieldOf, Missing, WithField } from "./aggregator.js";
+import type { Aggregator, AlwaysOf, FieldOf, Missing, WithField } from "./aggregator.js";
 import { notNumeric } from "./aggregators.js";
 import { ofField, type Taken } from "./composition.js";
-import { withSurplus } from "./surplus-arguments.js";
+import { refuseSurplus } from "./surplus-arguments.js";
 
 const relativeError = 0.01;
 const growth = (1 + relativeError) / (1 - relativeError);
@@ -19,45 +19,50 @@ const logGrowth = Math.log(growth);
  * order of the values.
  */
 const bucketOffset = 40_000;
-/** An estimate gets a warning if its error may exceed this share of the spread. Small groups often have little spread by chance. */
-const coarse = { share: 0.1, valuesMin: 20 } as const;
-
-/** The number of values in a bucket, and their value if they are all the same; otherwise `NaN`. */
-type Bucket = [values: number, only: number];
+/** The most distinct values that are counted one by one. */
+const exactMax = 4096;
+/** An estimate gets advice if its error may exceed this share of the spread. */
+const coarseShare = 0.1;
 
 interface Sketch {
-  readonly counts: Map<number, Bucket>;
+  /** The counts by value while `isExact`, and then by bucket. */
+  counts: Map<number, number>;
+  isExact: boolean;
   least: number;
   greatest: number;
 }
 
 /** One number for each of the ranks `Q`. */
-export type Quantiles<Q extends readonly number[]> = { -readonly [I in keyof Q]: number };
+export type Quantiles<Q extends readonly number[], N = number> = { -readonly [I in keyof Q]: N };
 
 /**
- * Estimates quantiles: for each rank from 0 to 1, the smallest value that at least this share of the values
- * does not exceed (SQL's `percentile_disc`). Each result is within 1 % of the true value; 0 and 1 give the
- * exact extremes. Missing values and `NaN` are skipped, and the quantiles of no values are `NaN`. The result
+ * Finds quantiles: for each rank from 0 to 1, the smallest value that at least this share of the values
+ * does not exceed (SQL's `percentile_disc`). The results are exact for up to 4,096 distinct values. Beyond that, each is within 1 % of the
+ * true value, and 0 and 1 give the exact extremes. Missing values and `NaN` are skipped, and each quantile of no values is `undefined`. The result
  * does not depend on the order of the values.
  *
  * @throws `JOB_INVALID` for a rank outside 0 to 1.
  *
  * @example
- * sales.total("result", quantiles("price", [0.5, 1])).map((found) => found.map(Math.round))
+ * sales.total("result", quantiles("price", [0.5, 1]))
  * // [5, 8]
  */
 export function quantiles<const Q extends readonly number[]>(
   ranks: Q,
 ): Aggregator<number | bigint | Missing, Quantiles<Q>>;
 export function quantiles<V, const Q extends readonly number[]>(
-  of: NoInfer<FieldOf<V, number | bigint>> | ((value: V) => number | bigint | Missing),
+  of: AlwaysOf<V, number | bigint>,
   ranks: Q,
 ): Aggregator<V, Quantiles<Q>>;
+export function quantiles<V, const Q extends readonly number[]>(
+  of: NoInfer<FieldOf<V, number | bigint>> | ((value: V) => number | bigint | Missing),
+  ranks: Q,
+): Aggregator<V, Quantiles<Q, number | undefined>>;
 export function quantiles<F extends string, const Q extends readonly number[]>(
   field: F,
   ranks: Q,
 ): Aggregator<WithField<F, number | bigint | Missing>, Quantiles<Q>>;
-export function quantiles(...given: readonly unknown[]): Aggregator<never, readonly number[]> {
+export function quantiles(...given: readonly unknown[]): Aggregator<never, unknown> {
   const ranks = given.at(-1) as readonly number[];
   if (
     !Array.isArray(ranks) ||
@@ -69,14 +74,17 @@ export function quantiles(...given: readonly unknown[]): Aggregator<never, reado
       'quantiles: the last argument must be a list of ranks from 0 to 1, as in quantiles("price", [0.5, 0.9])',
     );
   const of = given.length > 1 ? (given[0] as Taken) : undefined;
-  return withSurplus("quantiles", given.slice(1, -1), sketchOf(of, ranks));
+  refuseSurplus("quantiles", given.slice(1, -1));
+  return sketchOf(of, ranks);
 }
 
-function sketchOf(of: Taken | undefined, ranks: readonly number[]): Aggregator<never, readonly number[]> {
+function sketchOf(of: Taken | undefined, ranks: readonly number[]): Aggregator<never, unknown> {
   return ofField(of, {
     kind: "quantiles",
+    args: [exactMax],
     initial: (): Sketch => ({
       counts: new Map(),
+      isExact: true,
       least: Number.POSITIVE_INFINITY,
       greatest: Number.NEGATIVE_INFINITY,
     }),
@@ -84,37 +92,35 @@ function sketchOf(of: Taken | undefined, ranks: readonly number[]): Aggregator<n
       if (isMissing(value) || Number.isNaN(value)) return sketch;
       if (!isNumeric(value)) throw notNumeric("quantiles", value);
       const number = Number(value) + 0;
-      count(sketch, bucketOf(number), 1, number);
+      addValue(sketch, number, 1);
       return extended(sketch, number, number);
     },
     merge: (sketch: Sketch, later: Sketch) => {
-      for (const [bucket, [values, only]] of later.counts) count(sketch, bucket, values, only);
+      if (sketch.isExact && !later.isExact) makeBuckets(sketch);
+      for (const [key, times] of later.counts) (later.isExact ? addValue : count)(sketch, key, times);
       return extended(sketch, later.least, later.greatest);
     },
     finish: (sketch: Sketch) => {
-      const buckets = [...sketch.counts].sort(([a], [b]) => a - b);
-      const found = ranks.map((rank) => quantileOf(sketch, buckets, rank));
-      if (
-        found.some((a) =>
-          found.some((b) => a.isBlurred && b.isBlurred && a.value === b.value && a.position !== b.position),
-        )
-      )
-        warnJob({
-          code: "ESTIMATES_EQUAL",
-          text: "quantiles() gives one estimate for several ranks, because it cannot tell apart values within 2 % of each other. Use percentile() for exact results.",
-        });
-      return found.map(({ value }) => value);
+      const keys = Float64Array.from(sketch.counts.keys()).sort();
+      return ranks.map((rank) => quantileOf(sketch, keys, rank));
     },
   });
 }
 
-function count({ counts }: Sketch, bucket: number, values: number, only: number): void {
-  const known = counts.get(bucket);
-  if (known === undefined) counts.set(bucket, [values, only]);
-  else {
-    known[0] += values;
-    if (known[1] !== only) known[1] = Number.NaN;
-  }
+function count({ counts }: Sketch, key: number, times: number): void {
+  counts.set(key, (counts.get(key) ?? 0) + times);
+}
+
+function addValue(sketch: Sketch, value: number, times: number): void {
+  count(sketch, sketch.isExact ? value : bucketOf(value), times);
+  if (sketch.isExact && sketch.counts.size > exactMax) makeBuckets(sketch);
+}
+
+function makeBuckets(sketch: Sketch): void {
+  const { counts } = sketch;
+  sketch.counts = new Map();
+  sketch.isExact = false;
+  for (const [value, times] of counts) count(sketch, bucketOf(value), times);
 }
 
 function extended(sketch: Sketch, least: number, greatest: number): Sketch {
@@ -129,40 +135,29 @@ function bucketOf(value: number): number {
     : Math.sign(value) * (Math.ceil(Math.log(Math.abs(value)) / logGrowth) + bucketOffset);
 }
 
-interface Estimate {
-  readonly value: number;
-  /** The place of the true quantile among the sorted values. */
-  readonly position?: number;
-  /** Whether the estimate stands for different values, and no other warning has said so. */
-  readonly isBlurred?: boolean;
-}
-
+/** @param keys the keys of the counts, in order */
 function quantileOf(
-  { least, greatest }: Sketch,
-  buckets: readonly (readonly [number, Bucket])[],
+  { counts, isExact, least, greatest }: Sketch,
+  keys: Float64Array,
   rank: number,
-): Estimate {
-  const total = buckets.reduce((sum, [, [values]]) => sum + values, 0);
-  if (total === 0) return { value: Number.NaN };
+): number | undefined {
+  let total = 0;
+  for (const times of counts.values()) total += times;
+  if (total === 0) return undefined;
   // Allow for rounding errors: 0.07 * 100 is slightly more than 7.
-  const position = Math.ceil(rank * total * (1 - Number.EPSILON));
-  if (position <= 1) return { value: least };
-  let left = position;
-  for (const [bucket, [values, only]] of position < total ? buckets : []) {
-    left -= values;
-    if (left > 0) continue;
-    const middle = Math.sign(bucket) * growth ** (Math.abs(bucket) - bucketOffset - 1) * (1 + relativeError);
-    const spread = greatest - least;
-    const isCoarse =
-      total >= coarse.valuesMin && spread > 0 && relativeError * Math.abs(middle) > coarse.share * spread;
-    if (isCoarse)
-      warnJob({
-        code: "ESTIMATE_COARSE",
-        topic: "quantiles",
-        text: `quantiles() is exact only to 1 % of a value, which cannot tell apart values from ${least} to ${greatest}. Use percentile(), or subtract an offset.`,
-      });
-    const value = Math.max(least, Math.min(greatest, middle));
-    return { value, position, isBlurred: !isCoarse && Number.isNaN(only) };
-  }
-  return { value: greatest };
+  let left = Math.ceil(rank * total * (1 - Number.EPSILON));
+  if (left <= 1 || left >= total) return left <= 1 ? least : greatest;
+  const key = keys.find((each) => {
+    left -= counts.get(each)!;
+    return left <= 0;
+  })!;
+  if (isExact) return key;
+  const middle = Math.sign(key) * growth ** (Math.abs(key) - bucketOffset - 1) * (1 + relativeError);
+  if (relativeError * Math.abs(middle) > coarseShare * (greatest - least))
+    warnJob({
+      code: "ESTIMATE_COARSE",
+      topic: "quantiles",
+      text: `With more than ${exactMax} distinct values, quantiles() is exact only to 1 % of a value, which cannot tell apart values from ${least} to ${greatest}. Use percentile(), or subtract an offset.`,
+    });
+  return Math.max(least, Math.min(greatest, middle));
 }

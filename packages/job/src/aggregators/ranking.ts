@@ -9,7 +9,7 @@ import { isDateObject } from "../values/realms.js";
 import type { Aggregator, Combiner, FieldOf, Missing, UntypedField, WithField } from "./aggregator.js";
 import { checkTaken, ofField, type Taken, takenOf } from "./composition.js";
 import type { Takes } from "./row-results.js";
-import { withSurplus } from "./surplus-arguments.js";
+import { refuseSurplus } from "./surplus-arguments.js";
 
 /** The usual types of values that are compared. Booleans, bytes and tuples have the order of keys too. */
 export type Ordered = number | bigint | string | Date;
@@ -32,7 +32,8 @@ export function min<
   T extends Partial<WithField<F, StepKey | undefined>> = WithField<F, number>,
 >(field: F): Aggregator<T, T[F]> & Takes<"extreme", F>;
 export function min(of?: Taken, ...surplus: unknown[]): Aggregator<never, unknown> {
-  return withSurplus("min", surplus, ofField(of, extreme("min")));
+  refuseSurplus("min", surplus);
+  return ofField(of, extreme("min"));
 }
 
 /**
@@ -53,7 +54,8 @@ export function max<
   T extends Partial<WithField<F, StepKey | undefined>> = WithField<F, number>,
 >(field: F): Aggregator<T, T[F]> & Takes<"extreme", F>;
 export function max(of?: Taken, ...surplus: unknown[]): Aggregator<never, unknown> {
-  return withSurplus("max", surplus, ofField(of, extreme("max")));
+  refuseSurplus("max", surplus);
+  return ofField(of, extreme("max"));
 }
 
 function extreme(kind: "min" | "max"): Combiner<unknown> {
@@ -135,7 +137,8 @@ export function topK(k: number, by?: Taken, ...surplus: unknown[]): Aggregator<n
   const rankOf = typeof by === "string" ? (value: Readonly<Record<string, unknown>>) => value?.[by] : by;
   const fits = (top: readonly Ranked[], rank: Key): boolean =>
     top.length < k || beats(rank, top[k - 1]![0], "topK", 1);
-  return withSurplus("topK", surplus, {
+  refuseSurplus("topK", surplus);
+  return {
     kind: "topK",
     args: [k, by],
     rank: by,
@@ -152,7 +155,7 @@ export function topK(k: number, by?: Taken, ...surplus: unknown[]): Aggregator<n
       return top;
     },
     finish: (top: readonly Ranked[]) => top.map(([, value]) => value),
-  });
+  };
 }
 
 function insertRanked(top: Ranked[], entry: Ranked, k: number): void {
@@ -182,7 +185,8 @@ export function maxBy<V>(
   key: NoInfer<FieldOf<V, StepKey>> | ((value: V) => StepKey | Missing),
   ...surplus: unknown[]
 ): Aggregator<V, V | undefined> {
-  return withSurplus("maxBy", surplus, extremeBy("maxBy", key));
+  refuseSurplus("maxBy", surplus);
+  return extremeBy("maxBy", key);
 }
 
 /**
@@ -200,7 +204,8 @@ export function minBy<V>(
   key: NoInfer<FieldOf<V, StepKey>> | ((value: V) => StepKey | Missing),
   ...surplus: unknown[]
 ): Aggregator<V, V | undefined> {
-  return withSurplus("minBy", surplus, extremeBy("minBy", key));
+  refuseSurplus("minBy", surplus);
+  return extremeBy("minBy", key);
 }
 
 function extremeBy<V>(kind: "minBy" | "maxBy", key: Taken): Aggregator<V, V | undefined> {

@@ -9,7 +9,7 @@ import type { Decimal } from "../values/decimal.js";
 import type { StepKey } from "../values/key.js";
 import type { Aggregator, Missing } from "./aggregator.js";
 
-type Note = "sum" | "mean" | "extreme" | "one" | "list";
+type Note = "sum" | "mean" | "middle" | "extreme" | "one" | "list";
 
 /** Notes that an aggregator computes `N` of the field `F`. The condition keeps this private name out of users' declaration files. */
 export type Takes<N extends Note, F> = N extends Note ? { readonly [K in `~${N}`]?: F } : never;
@@ -22,10 +22,17 @@ type Sum<V> = [V] extends [number | Missing]
       ? [Decimal | 0]
       : undefined;
 
+type NumberFor<V, Taken> = [V] extends [Taken]
+  ? [number]
+  : [V] extends [Taken | Missing]
+    ? [number | undefined]
+    : undefined;
+
 /** The result for a field of the type `V` in a tuple, or `undefined` if the aggregator cannot take it. */
 interface Results<V> {
   readonly "~sum": Sum<V>;
-  readonly "~mean": [V] extends [number | bigint | Decimal | Missing] ? [number] : undefined;
+  readonly "~mean": NumberFor<V, number | bigint | Decimal>;
+  readonly "~middle": NumberFor<V, number | bigint>;
   readonly "~extreme": [V] extends [StepKey | undefined] ? [V] : undefined;
   readonly "~one": [V];
   readonly "~list": [V[]];

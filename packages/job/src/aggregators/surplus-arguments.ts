@@ -1,5 +1,5 @@
-/** Warns of arguments that an aggregator or a window function ignores. JavaScript accepts them, and SQL or Spark gives them a meaning. */
-import { type Warned, warningsOfPart } from "../errors/option-names.js";
+/** Refuses arguments that an aggregator or a window function does not take. JavaScript accepts them, and SQL or Spark gives them a meaning. */
+import { FanfoldError } from "../errors/fanfold-error.js";
 
 const ranked = (name: string): string =>
   `It gives the whole row with the ${name} value of one field; take the other field from that row.`;
@@ -22,19 +22,14 @@ const advice: Readonly<Record<string, string>> = {
   running: "For the last rows only, use rolling().",
 };
 
-/** Returns `made` with a warning if there is a `surplus`. */
-export function withSurplus<T extends object>(name: string, surplus: readonly unknown[], made: T): T {
+/** @throws `JOB_INVALID` if there is a `surplus` */
+export function refuseSurplus(name: string, surplus: readonly unknown[]): void {
   // `names.map(sum)` also passes an index and the list.
   const [index, list] = surplus.slice(-2);
   const isMapped = typeof index === "number" && Array.isArray(list) && index in list;
-  if (isMapped || surplus.every((value) => value === undefined)) return made;
-  const text =
-    `${name}() gets more arguments than it takes, and ignores the others. ${advice[name] ?? ""}`.trimEnd();
-  return { ...made, warnings: [...warningsOfPart(made), text] } satisfies Warned;
-}
-
-/** Returns `made` with the warnings of the aggregators that it is made of. */
-export function withWarningsOf<T extends object>(parts: readonly unknown[], made: T): T {
-  const warnings = [...new Set(parts.flatMap(warningsOfPart))];
-  return warnings.length === 0 ? made : { ...made, warnings };
+  if (isMapped || surplus.every((value) => value === undefined)) return;
+  throw new FanfoldError(
+    "JOB_INVALID",
+    `${name}() gets more arguments than it takes. ${advice[name] ?? "Leave out the others."}`,
+  );
 }

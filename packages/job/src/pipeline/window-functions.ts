@@ -1,6 +1,6 @@
 /** The functions of `window()`. They are descriptions: the planner checks them, and the step's operator computes them. */
 import type { Aggregator } from "../aggregators/aggregator.js";
-import { withSurplus, withWarningsOf } from "../aggregators/surplus-arguments.js";
+import { refuseSurplus } from "../aggregators/surplus-arguments.js";
 import type { Duration } from "./async-steps.js";
 
 declare const computes: unique symbol;
@@ -39,12 +39,8 @@ function called(
   windowFunction: WindowCall["windowFunction"],
   given: readonly unknown[],
 ): WindowFunction<unknown, unknown> {
-  const call = withWarningsOf(given.slice(0, 1), { windowFunction, given } satisfies WindowCall);
-  return withSurplus(
-    windowFunction,
-    given.slice(argumentCounts[windowFunction]),
-    call,
-  ) as unknown as WindowFunction<unknown, unknown>;
+  refuseSurplus(windowFunction, given.slice(argumentCounts[windowFunction]));
+  return { windowFunction, given } satisfies WindowCall as unknown as WindowFunction<unknown, unknown>;
 }
 
 /**

@@ -11,7 +11,6 @@ import {
   partsOf,
   partsWithin,
   topK,
-  withWarningsOf,
 } from "@fanfold/job";
 import { usesParameter } from "../source/function-source.js";
 import { treeOf } from "../source/syntax-tree.js";
@@ -51,8 +50,7 @@ export function withFieldsFor(
     fields[field] = reaches ? wrapping(take, (row) => (reaches(row) ? take(row) : undefined)) : take;
     return { field, by: rank ? ofRanked(by) : by, ...(of === undefined && { original: part }) };
   });
-  const whole = composed(parts, isComposition(given) ? given.resultOf : ([result]) => result);
-  return withWarningsOf([given], whole);
+  return composed(parts, isComposition(given) ? given.resultOf : ([result]) => result);
 }
 
 /** A step passes more arguments than an aggregator does. A wrapper would hide which fields the function reads. */

@@ -161,7 +161,6 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     return this.checked("window", () => {
       const groups = this.sortedGroups("window", fieldsOf("the first argument", over, windowOptions));
       const computed = windowFieldsOf(entries, groups);
-      for (const [, call] of entries) this.noteWarningsOf(call);
       checkFields(this.schema, fieldsOfWindow(computed));
       const fields = entries.map(([field]) => field);
       return this.#then({ type: "window", of: this.step, ...groups, fields, computed });

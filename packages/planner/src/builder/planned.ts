@@ -3,14 +3,7 @@
  * handle to a step that produces a single value.
  */
 
-import {
-  type Aggregator,
-  FanfoldError,
-  isAsyncFunction,
-  type Key,
-  type Value,
-  warningsOfPart,
-} from "@fanfold/job";
+import { type Aggregator, FanfoldError, isAsyncFunction, type Key, type Value } from "@fanfold/job";
 import { checkFields, fieldList, SampledSchema, type Schema, StepMistake, shown } from "../schema.js";
 import type { RowFunction, SideSteps } from "../step-kind.js";
 import type { KindOfStep } from "../steps/known-steps.js";
@@ -86,12 +79,7 @@ export class Planned {
     return f as F;
   }
 
-  protected noteWarningsOf(part: unknown): void {
-    for (const text of warningsOfPart(part)) this.list.warnings.add({ code: "OPTION_IGNORED", text });
-  }
-
   protected aggregator(name: unknown, by: unknown): Aggregator<unknown, unknown> {
-    this.noteWarningsOf(by);
     if (typeof (by as { readonly add?: unknown } | undefined)?.add === "function")
       return by as Aggregator<unknown, unknown>;
     throw this.list.invalid(`"${String(name)}" needs an aggregator such as sum()`);

@@ -1,6 +1,6 @@
 /**
  * Prepares the warnings about steps that are wrong only for some values: `last` of rows without an order is sound while the values of
- * a group are the same, and `fillDown` after `mean` while no group is empty. So the tasks watch for those values.
+ * a group are the same. So the tasks watch for those values.
  */
 import {
   type Aggregator,
@@ -17,12 +17,10 @@ import {
 import { noDecisions } from "../decisions.js";
 import { nameOf, type PipelineSteps, type Step } from "../pipeline-steps.js";
 import { type LostOrder, lossWithin, type RowOrder, rowOrders } from "../row-order.js";
-import { shown } from "../schema.js";
 import { type Fields, fieldsReturnedBy, unionOf } from "../source/function-fields.js";
 import { TopFunctions } from "../source/syntax-tree.js";
 import { fieldsOfCondition, isFilter } from "../steps/join-on.js";
 import { kindOf, sidesOf } from "../steps/known-steps.js";
-import { tracedRows } from "../traced-rows.js";
 
 type AnyAggregator = Aggregator<unknown, unknown>;
 type Change = (part: AggregatorPart) => AnyAggregator;
@@ -30,7 +28,6 @@ type Change = (part: AggregatorPart) => AnyAggregator;
 export function withWatchedSteps(pipeline: PipelineSteps): PipelineSteps {
   const orders = rowOrders(pipeline);
   const warnings: Warning[] = [];
-  let traced: ReturnType<typeof tracedRows> | undefined;
   let wanted: ReturnType<typeof wantedFields> | undefined;
   const steps = pipeline.steps.map((step, id): Step => {
     if (!("of" in step)) return step;
@@ -39,18 +36,9 @@ export function withWatchedSteps(pipeline: PipelineSteps): PipelineSteps {
       wanted ??= wantedFields(pipeline);
       return wanted(id);
     };
-    const ofNaN = (method: string, field: string | undefined): Warning | undefined => {
-      traced ??= tracedRows(pipeline);
-      const type = field === undefined ? undefined : traced[step.of]!.types.get(field);
-      // A number that does not come from an input is the result of an aggregator.
-      return type?.type === "number" && type.origin === undefined
-        ? nanWarning(step, method, field!)
-        : undefined;
-    };
     const watch =
       (result?: string): Change =>
-      ({ by, field }) => {
-        if (by.kind === "mode") return watchingResult(by, ofNaN("mode", field));
+      ({ by }) => {
         if (loss === undefined || (result !== undefined && fields()?.has(result) === false)) return by;
         if (by.kind === "collect" && loss.sort !== undefined)
           warnings.push(
@@ -82,9 +70,6 @@ export function withWatchedSteps(pipeline: PipelineSteps): PipelineSteps {
       ...step,
       computed: step.computed.map((each, n) =>
         "by" in each ? { ...each, by: changed(each.by, watch(step.fields[n])) } : each,
-      ),
-      ifNaN: step.computed.map((each) =>
-        each.type === "fillDown" ? ofNaN("fillDown", each.field) : undefined,
       ),
     };
   });
@@ -148,31 +133,13 @@ function orderWarning(step: Step, { lostBy, sort, maySurvive }: LostOrder, effec
   };
 }
 
-function nanWarning(step: Step, method: string, field: string): Warning {
-  const [name, value] = [shown(field), `row[${shown(field)}]`];
-  return {
-    code: "NULL_AMBIGUOUS",
-    text: `The step ${named(step)} takes NaN for a value in ${method}(${name}). Aggregators such as mean() give NaN for a group without values. To make it missing, first add withFields({ ${name}: (row) => (Number.isNaN(${value}) ? undefined : ${value}) }).`,
-  };
-}
-
 function changed(by: AnyAggregator, change: Change): AnyAggregator {
-  if (!partsWithin(by).some((part) => /^(?:first|last|collect|mode)$/.test(part.by.kind))) return by;
+  if (!partsWithin(by).some((part) => /^(?:first|last|collect)$/.test(part.by.kind))) return by;
   const ofPart = (part: AggregatorPart): AnyAggregator =>
     part.by.chosen ? part.by.chosen.with(changed(part.by.inner!, change)) : change(part);
   if (!isComposition(by)) return ofPart({ field: undefined, by });
   const parts = by.parts.map((part) => ({ ...part, by: ofPart(part) }));
   return { ...by, ...composed(parts, by.resultOf) };
-}
-
-function watchingResult(by: AnyAggregator, ifNaN: Warning | undefined): AnyAggregator {
-  if (ifNaN === undefined) return by;
-  const finish = (state: never): unknown => {
-    const result = by.finish(state);
-    if (Number.isNaN(result)) warnJob(ifNaN);
-    return result;
-  };
-  return { ...by, finish };
 }
 
 /** Returns a `first` or `last` that also notes whether the values differ. */

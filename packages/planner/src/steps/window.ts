@@ -3,7 +3,6 @@ import {
   aggregatorSignature,
   fieldsTakenBy,
   temporalKindOf,
-  type Warning,
   type WindowCall,
 } from "@fanfold/job";
 import { type ColumnTypes, counted, type FieldType, type TypeEntry, typeOfResult } from "../field-types.js";
@@ -41,8 +40,6 @@ export interface WindowStep extends SortedGroups {
   readonly fields: readonly string[];
   /** The window function of each field in `fields`. */
   readonly computed: readonly WindowField[];
-  /** For each `fillDown` of an aggregator's result, the warning if it meets `NaN`. */
-  readonly ifNaN?: readonly (Warning | undefined)[];
 }
 
 /** @throws {StepMistake} if the arguments are invalid */
