@@ -96,7 +96,7 @@ describe("fanfold run", () => {
   it("reads folders, globs and gzip files together, each once", async () => {
     mkdirSync(join(dir, "more"));
     writeFileSync(join(dir, "more", "b.txt.gz"), Buffer.concat([gzipSync("b\n"), gzipSync("a")]));
-    writeFileSync(join(dir, "more", "_ignored.txt"), "zzz\n");
+    writeFileSync(join(dir, "more", "_ignored.md"), "zzz\n");
     const args = ["run", wordCount, join(dir, "more"), join(dir, "*.txt"), "--out", out, "--reducers", "1"];
     expect((await fanfold(args)).exitCode).toBe(0);
     expect(outputLines(out)).toEqual(["a\t4", "b\t3", "c\t1"]);

@@ -82,16 +82,14 @@ describe("a sync", () => {
     expect(await columnOf(project.table, "id")).toEqual(ids);
   });
 
-  it("warns of a compressed file without any bytes", async () => {
+  it("stops at a compressed file without any bytes", async () => {
     const project = await stocked();
     project.put("a.jsonl", books(1, 2));
     project.put("b.jsonl.gz", []);
-    const { warnings } = await from(project.input, jsonLines()).save(
-      project.table,
-      delta({ fields, sync: "id" }),
-      append,
-    );
-    expect(warnings).toEqual([expect.stringMatching(/b\.jsonl\.gz has no bytes/)]);
+    await expect(
+      from(project.input, jsonLines()).save(project.table, delta({ fields, sync: "id" }), append),
+    ).rejects.toThrow(/b\.jsonl\.gz has no bytes/);
+    expect(await columnOf(project.table, "id")).toEqual([1, 2, 3]);
   });
 
   it("recognizes its own table behind a link, but not in a copy", async () => {
@@ -112,8 +110,6 @@ describe("a sync", () => {
     const options = { fields, sync: "id" } as const;
     for (const limit of [{ predicate: "id > 1" }, { dry_run: true }, { deleteMissing: false }])
       expect(() => delta({ ...options, ...limit })).toThrow(/is not an option.*within/);
-    const harmless = { ...options, dryRun: false };
-    expect(() => delta(harmless)).not.toThrow();
     await expect(
       from(books(1)).save(new Project().table, delta(options), { mode: "replace-partitions" }),
     ).rejects.toThrow("within");

@@ -33,8 +33,8 @@ async function failedJob(first: string, top = "") {
   const note = ({ message }: Error): number => warnings.push(message);
   process.on("warning", note);
   onTestFinished(() => void process.off("warning", note));
-  const resume = async (): Promise<readonly unknown[]> => {
-    await (await resumeJob(run.id, { ...target, module })).result();
+  const resume = async (options = {}): Promise<readonly unknown[]> => {
+    await (await resumeJob(run.id, { ...target, module, ...options })).result();
     return [JSON.parse(Object.values(bytesOf(project.at("out"))).join("")), warnings.join()];
   };
   return { project, resume };
@@ -54,10 +54,11 @@ it.each([
 it.each([
   ["an object that cannot be read", "const kept = new Intl.Collator();"],
   ["the time of loading", "const kept = Date.now();"],
-])("keeps a step that captures %s, and warns", async (_, top) => {
+])("keeps a step that captures %s only if that is confirmed", async (_, top) => {
   const { project, resume } = await failedJob('words.map((word) => kept && word + "-old")', top);
   project.edit("job.ts", "-old", "-new");
-  expect(await resume()).toEqual(["x-old", expect.stringMatching(/may have changed.*--from "words"/)]);
+  await expect(resume()).rejects.toThrow(/may have changed.*--from "words"/);
+  expect(await resume({ ignoreWarnings: ["RESULT_STALE"] })).toEqual(["x-old", ""]);
 });
 
 it("repeats no call of an async step, whatever has changed before it", async () => {

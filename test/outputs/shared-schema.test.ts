@@ -61,9 +61,9 @@ describe.skipIf(!hasPython(["pyarrow"], "shared schemas"))(
       expect(totals.bytes).toBe(sizes.reduce((a: number, b: number) => a + b));
     });
 
-    it("get a warning if no schema fits all", async () => {
+    it("stop the run if no schema fits all", async () => {
       const { exitCode, stderr } = await run([{ hour: ten, id: 1 }], [{ hour: ten, id: "two" }]);
-      expect(exitCode).toBe(0);
+      expect(exitCode).toBe(1);
       expect(stderr).toMatch(/"flat" have different schemas.*"id" holds values of types number and string/);
     });
   },

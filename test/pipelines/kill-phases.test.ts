@@ -142,7 +142,15 @@ it("runs in the program's own process, whose connections are none of its busines
 it("writes all outputs to standard output, keeps each bad record, and tells of a loop that was cut short", async () => {
   writeFileSync(at("w"), "a\nbad\nb\na\n");
   writeFileSync(at("p"), "word,price\na,2\nb,many\n");
-  const inputs = ["--input", `words=${at("w")}`, "--input", `prices=${at("p")}`, "--skip-bad-records", "5"];
+  const inputs = [
+    "--input",
+    `words=${at("w")}`,
+    "--input",
+    `prices=${at("p")}`,
+    "--skip-bad-records",
+    "5",
+    "--no-fail-on-warnings",
+  ];
   const job = join(jobs, "two-outputs.ts");
   const printed = await fanfold(["run", job, ...inputs, "--reducers", "1", "--out", "-"]);
   expect(printed.stdout).toBe("a\t2\na\t4\nb\t3\n");

@@ -75,7 +75,7 @@ it("one script defines a pipeline on values() and range(), and runs it", () => {
     });
     if (isMain(import.meta)) {
       factor = 2;
-      const run = await runJob(import.meta.url, { params: { rates: [1, 0.5] }, workers: 1 });
+      const run = await runJob(import.meta.url, { params: { rates: [1, 0.5] }, workers: 1, failOnWarnings: false });
       for (const name of ["scaled", "down", "none"]) for await (const row of run.output(name)) console.log(name, row);
     }`,
   );

@@ -244,15 +244,4 @@ describe.skipIf(!hasPostgres)("what a job says", () => {
     expect(await running.finished).toMatchObject({ exitCode: 0 });
     expect(await totals()).toHaveLength(50);
   });
-
-  it("warns of an option that a sink does not know, also with --quiet", { tags: "breadth" }, async () => {
-    await server.query(
-      "DROP TABLE IF EXISTS few, many; CREATE TABLE few (id int); CREATE TABLE many (id int)",
-    );
-    const pipeline = fileURLToPath(new URL("./jobs/two-tables.ts", import.meta.url));
-    expect(await fanfold(["run", pipeline, "--quiet", "--set", `trace=${at("trace")}`])).toMatchObject({
-      exitCode: 0,
-      stderr: expect.stringContaining('postgresSink: "purpose" is not an option'),
-    });
-  });
 });

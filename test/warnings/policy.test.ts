@@ -137,7 +137,7 @@ it("warns if a resume keeps the paid results of other code", { tags: "breadth" }
   const [{ id }] = JSON.parse((await command("jobs", "--json")).stdout);
   write(2, "row");
   expect((await command("resume", id, "job.mjs")).stderr).toMatch(
-    /keeps the results of .*"call".* \[RESULT_STALE\]/,
+    /keeps the results of .*"call".*RESULT_STALE/s,
   );
 });
 

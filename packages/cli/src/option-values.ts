@@ -196,7 +196,9 @@ export function parseGuess(text: string): GuessOptions {
   const options = valueOfLiteral(text.replace(/^\s*guess\((.*)\)\s*$/s, "$1"));
   if (typeof options !== "object" || options === null || Array.isArray(options))
     throw new InvalidArgumentError(`It must be an object, as in '{ fields: { zip: "string" } }'.`);
-  const { guess: given, warnings = [] } = guess(options);
-  if (warnings.length > 0) throw new InvalidArgumentError(warnings[0]!.replace(", and is ignored", ""));
-  return given;
+  try {
+    return guess(options).guess;
+  } catch (error) {
+    throw new InvalidArgumentError((error as Error).message);
+  }
 }

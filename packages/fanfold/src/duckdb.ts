@@ -3,13 +3,13 @@
 import {
   type AnyRow,
   type ColumnRecord,
+  checkOptions,
   columnSpecs,
   FanfoldError,
   type FlatColumns,
   type OptionNames,
   type Source,
   type SourceFileContext,
-  warned,
 } from "@fanfold/job";
 import type { DuckdbOptions } from "./duckdb-options.js";
 import { copyQuery } from "./duckdb-query.js";
@@ -38,7 +38,7 @@ export function duckdb<const F extends FlatColumns>(options: DuckdbOptions<F>): 
 export function duckdb(
   options: Omit<DuckdbOptions<never>, "fields"> & { readonly fields?: FlatColumns | undefined },
 ): Source<unknown> {
-  const warnings = warned("duckdb", options, duckdbOptions);
+  checkOptions("duckdb", options, duckdbOptions);
   const { query, extensions = [], setup } = options;
   const invalid = (reason: string): FanfoldError => new FanfoldError("JOB_INVALID", `duckdb: ${reason}`);
   if (typeof query !== "string" || query.trim() === "") throw invalid("query must be the text of a query");
@@ -56,6 +56,5 @@ export function duckdb(
       name: "duckdb",
       file: { reader: { kind: "parquet", ...(fields && { fields }) }, write },
     },
-    ...warnings,
   };
 }

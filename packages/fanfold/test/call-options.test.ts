@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
@@ -29,7 +29,7 @@ beforeEach(() => {
     jobFile,
     `import { count, countEach, csv, defineJob, textLines } from "fanfold";
      export default defineJob({
-       name: "letters", input: textLines(), map: countEach(), reduce: count(), output: csv({ colour: "always" }),
+       name: "letters", input: textLines(), map: countEach(), reduce: count(), output: csv(),
      });`,
   );
 });
@@ -97,21 +97,13 @@ describe("a misspelled option", () => {
   });
 });
 
-describe("a property that is not an option, nor like one", () => {
-  it("does no harm, and is told of once", async () => {
-    const options = { inputs: input, workers: 1, tempDir: dir, purpose: "nightly", reducer: undefined };
-    const warnings = await warningsOf(async () => {
-      for (let run = 0; run < 2; run += 1) {
-        const job = await plainly(runJob, jobFile, options);
-        expect((await job.result()).counters).toBeDefined();
-        job.close();
-      }
-    });
-    expect(warnings).toEqual([
-      'FanfoldWarning runJob: "purpose" is not an option, and is ignored.',
-      'FanfoldWarning csv: "colour" is not an option, and is ignored.',
-    ]);
-  });
+it("refuses a property that is like no option, in a call or in a part of the job", async () => {
+  const options = { inputs: input, workers: 1, tempDir: dir, reducer: undefined };
+  await expect(plainly(runJob, jobFile, { ...options, purpose: "nightly" })).rejects.toThrow(
+    /^runJob: "purpose" is not an option. The options are: .*workers/,
+  );
+  writeFileSync(jobFile, readFileSync(jobFile, "utf8").replace("csv()", 'csv({ colour: "always" })'));
+  await expect(plainly(runJob, jobFile, options)).rejects.toThrow('csv: "colour" is not an option.');
 });
 
 it("warns of an encoding that an output cannot have", async () => {

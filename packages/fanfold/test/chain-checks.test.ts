@@ -15,7 +15,6 @@ async function outcomeOf(rows: Rows<unknown>): Promise<unknown[]> {
   );
   return [...warnings, end];
 }
-const notRun = expect.stringContaining('The check "seats" has not run');
 
 describe.each([{}, { skipBadRecords: 1 }])("with the options %o", (options) => {
   const isKnown = (row: object): boolean => Reflect.has(row, "n");
@@ -86,10 +85,10 @@ it.each<[string, (rows: ReturnType<typeof seats>) => unknown]>([
       for await (const _ of rows.check("seats", unique)) break;
     },
   ],
-])("warns once about a check that %s", async (_, prepare) => {
+])("stops once for a check that %s", async (_, prepare) => {
   const rows = seats();
   await prepare(rows);
-  expect([await outcomeOf(rows), await outcomeOf(rows)]).toEqual([[notRun, 4], [4]]);
+  expect([await outcomeOf(rows), await outcomeOf(rows)]).toEqual([["DOUBTFUL_RESULT"], [4]]);
 });
 
 it("does not warn about the check of other rows that run later", async () => {

@@ -140,9 +140,7 @@ it.each<object>([{ commitEvery: 5 }, { vacuum: 7 }, { compact: "yes" }, { within
     const refusal = { code: "JOB_INVALID", message: expect.stringContaining(Object.keys(odd)[0]!) };
     expect(() => delta({ fields: { id: "int32" }, ...odd })).toThrow(expect.objectContaining(refusal));
     const sink = () => postgresSink({ table: "t", ...odd });
-    // PostgreSQL has no options of these names.
-    if ("vacuum" in odd || "compact" in odd) expect(sink()).toMatchObject({ warnings: [refusal.message] });
-    else expect(sink).toThrow(expect.objectContaining(refusal));
+    expect(sink).toThrow(expect.objectContaining(refusal));
   },
 );
 

@@ -146,11 +146,9 @@ describe("a table in folders", () => {
       );
   });
 
-  test("refuses a misnamed option, and warns of an unknown one", () => {
+  test("refuses a misnamed option, and an unknown one", () => {
     expect(() => inFolders(["a"], csv(), { where: { a: [1] } } as never)).toThrow('did you mean "only"?');
-    expect(inFolders(["a"], csv(), { colour: 1 } as never).warnings).toEqual([
-      'inFolders: "colour" is not an option, and is ignored.',
-    ]);
+    expect(() => inFolders(["a"], csv(), { colour: 1 } as never)).toThrow("is not an option");
   });
 
   test("may have any number of folders, in rows of any order, in bounded memory and with few files open", async () => {

@@ -119,12 +119,10 @@ export {
 export {
   type AnyOptionNames,
   checkOptions,
+  nearestAmong,
   nearestName,
   type OptionNames,
   shownOption,
-  type Warned,
-  warned,
-  warningsOfPart,
 } from "./errors/option-names.js";
 export { responseHeaderOf } from "./errors/response-header.js";
 export { isTransientError } from "./errors/transient-error.js";
@@ -142,6 +140,7 @@ export {
   type DateOptions,
   type DateToken,
   dateParts,
+  unreadDateFormat,
 } from "./formats/date-format.js";
 export type { TextOptions } from "./formats/decoding.js";
 export { defineFormat, type FormatDefinition } from "./formats/define-format.js";

@@ -1,6 +1,6 @@
 /** Partitioners, which assign keys to partitions. */
 
-import { type Warned, warned } from "./errors/option-names.js";
+import { checkOptions } from "./errors/option-names.js";
 import type { Key } from "./values/key.js";
 
 /** Returns a whole number from 0 to `partitions - 1`; must depend on the key alone. */
@@ -9,7 +9,7 @@ export type PartitionFunction<K> = (key: K, partitions: number) => number;
 export type Partitioner<K> = PartitionFunction<K> | RangePartitioner<K>;
 
 /** Assigns a range of keys to each partition, so that the output files are in total order. */
-export interface RangePartitioner<in K> extends Warned {
+export interface RangePartitioner<in K> {
   readonly kind: "range";
   readonly sampleRecordsMax: number;
   readonly accepts?: (key: K) => void;
@@ -26,9 +26,9 @@ export function rangePartitioner<K extends Key>(
   options: { readonly sampleRecordsMax?: number } = {},
 ): RangePartitioner<K> {
   const sampleRecordsMax = options.sampleRecordsMax ?? 20_000;
+  checkOptions("rangePartitioner", options, { sampleRecordsMax: [] });
   return {
     kind: "range",
     sampleRecordsMax,
-    ...warned("rangePartitioner", options, { sampleRecordsMax: [] }),
   };
 }

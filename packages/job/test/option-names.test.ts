@@ -76,7 +76,7 @@ describe("options", () => {
     least: ["min"],
     most: [],
   };
-  const check = (given: unknown): readonly string[] => checkOptions("f", given, names, "USAGE");
+  const check = (given: unknown): void => checkOptions("f", given, names, "USAGE");
 
   it("are refused where they are misspelled", () => {
     for (const name of ["leest", "min", "LEAST"]) {
@@ -84,12 +84,14 @@ describe("options", () => {
     }
   });
 
-  it("are let pass, and told of, where they mean nothing or stand beside the one they look like", () => {
-    expect(check({ label: 1, least: 2 })).toEqual(['f: "label" is not an option, and is ignored.']);
-    expect(check({ leest: 1, least: 2 })).toEqual(['f: "leest" is not an option, and is ignored.']);
-    expect(check("least")).toEqual(['f: "least" is not an object of options, and is ignored.']);
-    expect(check({ leest: undefined, most: 1 })).toEqual([]);
-    expect(check(Object.create({ leest: 1 }))).toEqual([]);
+  it("are refused where they are like none, unless they are undefined or inherited", () => {
+    for (const name of ["label", "leest"])
+      expect(() => check({ [name]: 1, least: 2 })).toThrow(
+        `f: "${name}" is not an option. The options are: least, most.`,
+      );
+    expect(() => check("least")).toThrow('f: "least" is not an object of options.');
+    for (const given of [{ leest: undefined, most: 1 }, Object.create({ leest: 1 })])
+      expect(() => check(given)).not.toThrow();
   });
 
   it("have lists that lack none and have none too many", () => {
@@ -135,6 +137,11 @@ describe("a job's parts", () => {
 
   it.each([
     [csv, { header: false }, "give the names"],
+    [csv, { skipEmptyLines: true }, '"skipEmptyLines" is not an option'],
+    [csv, { nulls: ["NA"] }, "nulls applies to declared fields"],
+    [csv, { fields: { day: "string" }, dateFormat: "dd.MM.yyyy" }, "dateFormat applies to no field"],
+    [delta, { timestamp: "2026-01-01" }, '"timestamp" is not an option'],
+    [textLines, { encoding: "auto" }, "encodings are not detected"],
     [csv, { dateFormat: "dd/MM" }, "has no year"],
     [tsv, { compression: "zip" }, 'tsv: compression must be "gzip" or "zstd"'],
     [jsonLines, { bigints: "text" }, "bigints must be"],
@@ -146,15 +153,6 @@ describe("a job's parts", () => {
     [delta, { fields: { id: "int32" }, vacuum: 7 }, "with a unit"],
   ])("refuse an option that cannot apply: %#", (format, options, text) => {
     expect(refusalOf(() => plainly(format, options))).toContain(text);
-  });
-
-  it("keep what is to be told of options that mean nothing, and nothing else", () => {
-    expect(plainly(csv, { skipEmptyLines: true }).warnings).toEqual([
-      'csv: "skipEmptyLines" is not an option, and is ignored.',
-    ]);
-    expect(plainly(tsv, { header: true }).warnings).toHaveLength(1);
-    for (const part of [csv(), tsv(), textLines(), jsonLines(), rangePartitioner()])
-      expect(part).not.toHaveProperty("warnings");
   });
 
   it("refuse to order objects, which are neither before nor after each other", () => {

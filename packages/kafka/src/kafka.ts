@@ -1,6 +1,7 @@
 /** A Kafka topic as the input of a job. */
 import {
   asDate,
+  checkOptions,
   type DeclaredRecord,
   FanfoldError,
   type JsonLinesOptions,
@@ -13,7 +14,6 @@ import {
   type SplitsContext,
   sourceColumns,
   type TemporalTime,
-  warned,
   warnJob,
 } from "@fanfold/job";
 import { messageBatches, type Reading, type TopicSplit } from "./message-batches.js";
@@ -123,6 +123,7 @@ export function kafka(options: GivenOptions): Source<unknown> {
   const reading: Reading = { topic, envPrefix, as, skipLost };
   const read: MessageFormat["read"] = (split, { warn }) => messageBatches(reading, split as TopicSplit, warn);
   if (as === "values") Object.defineProperty(read, sourceColumns, { value: json.fields });
+  checkOptions("kafka", options, optionNames);
   return {
     reader: {
       kind: "source",
@@ -131,7 +132,6 @@ export function kafka(options: GivenOptions): Source<unknown> {
       ...listing(reading, options),
       messages: { ...(as !== "bytes" && { json }), read },
     },
-    ...warned("kafka", options, optionNames, lines.warnings),
   };
 }
 

@@ -91,7 +91,7 @@ function nextBatch(
     if (as !== "values") messages.push(messageAt(cursor, partition, as));
     else if (cursor.valueStart < 0) {
       const text = `The Kafka topic ${topic} has tombstones, which have no value and are left out. To read them, use kafka({ as: "messages" }).`;
-      warn({ code: "DATA_LEFT_OUT", text });
+      warn({ code: "EXTRAS_LEFT_OUT", text });
       continue;
     }
     offsets.push(cursor.offset);

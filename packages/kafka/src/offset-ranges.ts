@@ -140,7 +140,7 @@ export function positionAfter(
       `${problem} To go on with the topic as it is now, run the job once with kafka({ skipLost: true }).`,
       { details: { retry: "never" } },
     );
-  if (problem) warn({ code: "DATA_LEFT_OUT", text: problem });
+  if (problem) warn({ code: "EXTRAS_LEFT_OUT", text: problem });
   // A partition that was added has had no message before the load began.
   const first = start.map((_, partition) => (isSame ? (since.first[partition] ?? 0) : begun[partition]!));
   const from = beginningsOf(kept, { id, first }).map((offset, n) =>
@@ -182,7 +182,7 @@ export function expiredGap(
     "To go on, run the job with kafka({ skipLost: true }) until it has caught up. Then remove those keys with a job that reads the topic without newRows(), and writes it with sync.";
   if (!skipLost)
     throw new FanfoldError("INPUT_CHANGED", `${text} ${advice}`, { details: { retry: "never" } });
-  warn({ code: "DATA_LEFT_OUT", text });
+  warn({ code: "EXTRAS_LEFT_OUT", text });
 }
 
 /** Divides a limit in proportion to the counts. The largest get what rounding leaves, so that no partition waits forever. */
@@ -253,7 +253,7 @@ export function lossOf(topic: string, losses: readonly Loss[], { skipLost, warn 
   const more = losses.length > namedMax ? `, and some of ${losses.length - namedMax} more partitions` : "";
   const text = `The Kafka topic ${topic} has deleted messages that an output lacks: the offsets ${named.join(", ")}${more}.`;
   if (!skipLost) throw new FanfoldError("INPUT_CHANGED", `${text} ${wayOn}`, { details: { retry: "never" } });
-  warn({ code: "DATA_LEFT_OUT", text });
+  warn({ code: "EXTRAS_LEFT_OUT", text });
 }
 
 /** Divides ranges into lists with equal numbers of offsets, in their order. */

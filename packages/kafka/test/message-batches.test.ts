@@ -74,7 +74,7 @@ it.each([
     code: "INPUT_CHANGED",
     message: expect.stringContaining(offsets),
   });
-  expect(await read(batches, 0, true)).toMatchObject([{ code: "DATA_LEFT_OUT" }]);
+  expect(await read(batches, 0, true)).toMatchObject([{ code: "EXTRAS_LEFT_OUT" }]);
   expect([await read(batches, Date.now() + 3_600_000), await read(batches)]).toEqual([[], []]);
 });
 

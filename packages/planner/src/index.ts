@@ -3,11 +3,13 @@ export { stepsOfPipeline } from "./builder/builder.js";
 export { mapperBehind, promiseRefused } from "./builder/job-pairs.js";
 export { withoutSite } from "./call-site.js";
 export {
+  ancestorsOf,
   Chain,
   type ChainInput,
   type ChainRunner,
   chainFrom,
   chainLoop,
+  lineOf,
   WritingChain,
 } from "./chain/chain.js";
 export { claimChecks, neededBy, reopenChecks } from "./chain/chain-checks.js";

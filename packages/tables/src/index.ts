@@ -1,5 +1,6 @@
 export { sortByBytes } from "./input/byte-order.js";
 export { combinedAsBefore, partsOfSplit } from "./input/combined-splits.js";
+export { declaredAmong } from "./input/declared-columns.js";
 export { earlyLogs, handOverListings } from "./input/early-listings.js";
 export { checkFileCount, type PlannedFile } from "./input/file-finder.js";
 export { listInputFiles, sizeOfFiles } from "./input/input-files.js";

@@ -68,10 +68,10 @@ describe.each([
   ["a store without folders", "named://flat"],
   ["a store with folders", "named://tree"],
 ])("on %s", (_, root) => {
-  test("a folder's ignored files and folders get one warning", async () => {
+  test("the ignored files with the extension of the data get one warning", async () => {
     expect(await listed(root, ["site"])).toEqual({
       read: ["site/a.html"],
-      warnings: naming("site/.draft.html, site/.old, site/__main__.html and 2 more are"),
+      warnings: naming("site/.draft.html, site/__main__.html are"),
     });
   });
 

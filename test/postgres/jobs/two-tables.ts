@@ -2,8 +2,6 @@ import { appendFileSync } from "node:fs";
 import { definePipeline } from "fanfold";
 import { postgres, postgresSink } from "fanfold/postgres";
 
-const manyOptions = { table: "many", purpose: "audit" };
-
 export default definePipeline({
   name: "two-tables",
   inputs: { orders: postgres({ table: "orders", fields: { id: "int32" }, splits: 2 }) },
@@ -14,7 +12,7 @@ export default definePipeline({
     });
     return {
       few: traced.filter(({ id }) => id <= 10).write(postgresSink({ table: "few" })),
-      many: traced.write(postgresSink(manyOptions)),
+      many: traced.write(postgresSink({ table: "many" })),
     };
   },
 });

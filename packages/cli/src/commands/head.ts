@@ -22,8 +22,7 @@ export async function head(paths: readonly string[], options: HeadOptions): Prom
   );
   const isWhole = survey.format === "jsonLines";
   for (const note of isWhole ? (survey.ofFiles ?? []) : [...survey.notes, ...ofFields]) {
-    const { code, text } =
-      typeof note === "string" ? ({ code: "FORMAT_AMBIGUOUS", text: note } as const) : note;
+    const { code, text } = typeof note === "string" ? ({ code: "DATA_UNUSUAL", text: note } as const) : note;
     printWarning({ code, text: visibleText(text) });
   }
   // The warnings come first, because they may explain why a row cannot be read.

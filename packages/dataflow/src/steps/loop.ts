@@ -12,7 +12,7 @@ export const kept: OperatorKind<StepOf<"kept">> = {
       if (isLast && !isDone)
         warnJob({
           code: "LOOP_UNFINISHED",
-          text: `repeat("${round!.loop.replace(/#\d+/g, "")}") ended after ${round!.number} rounds, without any round returning done: the result may not be final`,
+          text: `repeat("${round!.loop.replace(/#\d+/g, "")}") ended after ${round!.number} rounds, without any round returning done: the result may not be final. Allow more rounds. If their number is fixed, return the next rows or value without done.`,
         });
       return isDone;
     },

@@ -30,7 +30,7 @@ export function lossesOf(root: string, columns: MergeColumns, outcomes: readonly
     const fact = `No row for ${root} has ${absence[1] === null ? "a value in " : ""}the field "${name}"${spelling === undefined ? "" : ` (found "${spelling}")`}`;
     if (columns.keepsAbsent(absence))
       warnings.push({
-        code: "FIELD_MISSING",
+        code: spelling === undefined ? "FIELD_UNCHECKED" : "FIELD_MISSING",
         text: `${fact}, so update leaves that column unchanged. Check its spelling, or set it to null to erase the values.`,
       });
     else if (!erased.has(field)) {

@@ -118,7 +118,7 @@ async function filesAfter(
   if (skipped.length > 0) {
     const more = skipped.length > namedMax ? ` and ${skipped.length - namedMax} more` : "";
     const text = `These versions of ${snapshot.root} delete or change rows, and are left out: ${skipped.slice(0, namedMax).join(", ")}${more}.`;
-    warn({ code: "DATA_LEFT_OUT", text });
+    warn({ code: "EXTRAS_LEFT_OUT", text });
   }
   return files;
 }

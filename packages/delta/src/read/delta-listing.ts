@@ -3,18 +3,12 @@
  * values and deletion vectors.
  */
 
-import { ColumnNames, unsupported } from "@fanfold/formats";
-import {
-  FanfoldError,
-  type ParquetSpec,
-  type ReaderSpec,
-  type Split,
-  type Warn,
-  warnJob,
-} from "@fanfold/job";
+import { unsupported } from "@fanfold/formats";
+import { FanfoldError, type ParquetSpec, type ReaderSpec, type Split, warnJob } from "@fanfold/job";
 import { inTurns, isWithin, type Steps } from "@fanfold/stores";
 import {
   checkFileCount,
+  declaredAmong,
   earlyLogs,
   type PlannedFile,
   type SplitOptions,
@@ -30,7 +24,7 @@ import { partitionValue } from "../schema/partition-values.js";
 import { inUtc } from "../schema/partition-zones.js";
 import { located } from "./deletion-vector.js";
 import type { FileDetails } from "./delta-records.js";
-import { type DeclaredColumn, fileMayMatch } from "./file-choice.js";
+import { fileMayMatch } from "./file-choice.js";
 
 export type DeltaInput = TableInput<ParquetSpec & ReaderSpec>;
 
@@ -80,7 +74,7 @@ export async function deltaSplits(
     );
   const all = columnsOf(snapshot);
   const { warn = warnJob } = options;
-  const declared = declaredColumns(snapshot.root, all, reader, warn);
+  const declared = declaredAmong(reader.fields ?? [], all, { kind: "Delta", path: snapshot.root, warn });
   const columns = reader.fields === undefined ? all : [...new Set(declared.map(({ column }) => column))];
   const adjust = inUtc(snapshot, columns, { timeZone: reader.table?.timeZone, warn });
   const isWanted = (file: AddAction): boolean => fileMayMatch(file, declared, where);
@@ -90,25 +84,6 @@ export async function deltaSplits(
     ...split,
     data,
   }));
-}
-
-/** @throws `RECORD_MALFORMED` if the table lacks a required field */
-function declaredColumns(
-  root: string,
-  columns: readonly DeltaColumn[],
-  { fields = [] }: ParquetSpec,
-  warn: Warn,
-): readonly DeclaredColumn[] {
-  const names = new ColumnNames(columns.map(({ name }) => name));
-  return fields.flatMap((field) => {
-    const column = columns[names.indexOf(field.name)];
-    if (column !== undefined) return { field, column };
-    const message = `the Delta table ${root} has no column "${field.name}", but ${names}`;
-    if (!field.isOptional)
-      throw new FanfoldError("RECORD_MALFORMED", message, { details: { path: root, retry: "never" } });
-    warn({ code: "COLUMN_MISSING", text: message });
-    return [];
-  });
 }
 
 function* plannedFiles(

@@ -33,7 +33,7 @@ export function inUtc(
         hasWarned = true;
         warn?.({
           code: "DATE_AMBIGUOUS",
-          text: `the partition column "${name}" of ${snapshot.root} has times without a zone, such as ${text}, which are taken as UTC; Spark writes them in the zone of its session, so name that zone, as in delta({ timeZone: "Europe/Berlin" }) or delta({ timeZone: "UTC" })`,
+          text: `the partition column "${name}" of ${snapshot.root} has times without a zone, such as ${text}; Spark writes them in the zone of its session, so name that zone, as in delta({ timeZone: "Europe/Berlin" }) or delta({ timeZone: "UTC" })`,
         });
       }
     }

@@ -1,8 +1,6 @@
 /** A client's link to the leader: requests with replies, and updates about watched jobs. */
 
-import type { OptionNames } from "@fanfold/job";
-
-import { type ErrorCode, FanfoldError } from "@fanfold/job";
+import { checkOptions, type ErrorCode, FanfoldError, type OptionNames } from "@fanfold/job";
 import {
   type ClientRequest,
   type ClientResult,
@@ -28,7 +26,6 @@ import {
   type Surroundings,
   systemSurroundings,
 } from "@fanfold/transport";
-import { checkCall } from "../call-options.js";
 import {
   type Answer,
   type LeaderSurveyOptions,
@@ -194,8 +191,8 @@ export class CoordinatorClient {
     options: ClientOptions,
     handlers: Partial<ClientHandlers> = {},
   ): Promise<CoordinatorClient> {
-    checkCall("CoordinatorClient.connect", options, clientOptions);
-    checkCall("handlers of CoordinatorClient.connect", handlers, clientHandlers);
+    checkOptions("CoordinatorClient.connect", options, clientOptions, "USAGE");
+    checkOptions("handlers of CoordinatorClient.connect", handlers, clientHandlers, "USAGE");
     const { clock } = options.surroundings ?? systemSurroundings;
     const beganMs = clock.elapsedMs();
     const book = bookOf(options);

@@ -5,7 +5,7 @@
 
 import { rmSync } from "node:fs";
 import type { Coordinator, NodeLog } from "@fanfold/coordinator";
-import { FanfoldError, type JobOptions, type OptionNames } from "@fanfold/job";
+import { checkOptions, FanfoldError, type JobOptions, type OptionNames } from "@fanfold/job";
 import { discardStaging, makeTemporaryFolder } from "@fanfold/tables";
 import { createToken, nearNetwork, type Surroundings, systemSurroundings } from "@fanfold/transport";
 import {
@@ -15,7 +15,6 @@ import {
   type SlotChoice,
   type WorkerDaemon,
 } from "@fanfold/worker";
-import { checkCall } from "../call-options.js";
 import { warnCaller } from "../process-warnings.js";
 import type { Bundle } from "../submission/bundle-job.js";
 import type { ClientOptions } from "./coordinator-client.js";
@@ -108,7 +107,7 @@ export class LocalCluster {
   readonly #surroundings: Surroundings;
 
   static async start(options: LocalClusterOptions = {}): Promise<LocalCluster> {
-    checkCall("LocalCluster.start", options, localClusterOptions);
+    checkOptions("LocalCluster.start", options, localClusterOptions, "USAGE");
     const problem = options.isInline ? undefined : installationProblem();
     if (problem !== undefined) throw new FanfoldError("USAGE", problem);
     const dataDir = makeTemporaryFolder("fanfold-", options.tempDir);

@@ -4,19 +4,19 @@ import { rmSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { chainBindingOf } from "@fanfold/dataflow";
-import type { OptionNames } from "@fanfold/job";
 import {
   type AnyJob,
   type AnyPipeline,
   checkedJobOptions,
+  checkOptions,
   FanfoldError,
   type JobOptions,
+  type OptionNames,
 } from "@fanfold/job";
 import { assertResumable, type JobChange } from "@fanfold/scheduler";
 import { resolveLocation } from "@fanfold/stores";
 import { makeTemporaryFolder } from "@fanfold/tables";
 import { sentListOf } from "@fanfold/worker";
-import { checkCall } from "../call-options.js";
 import { printWarning } from "../process-warnings.js";
 import { type Brought, sealedSecretsOf, type Upload } from "../submission/brought.js";
 import { type BundleOptions, bundleJob, bundleOptions, pathOf } from "../submission/bundle-job.js";
@@ -64,7 +64,7 @@ export async function resumeJob<J extends AnyJob | AnyPipeline = AnyJob>(
   jobId: string,
   options: ResumeOptions,
 ): Promise<JobRun<J>> {
-  checkCall("resumeJob", options, resumeOptions);
+  checkOptions("resumeJob", options, resumeOptions, "USAGE");
   const target = targetIn(options);
   const secrets = sealedSecretsOf(options);
   const job = await fetchJob(jobId, target);

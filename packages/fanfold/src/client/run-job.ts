@@ -4,13 +4,14 @@ import { randomUUID } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { OptionNames } from "@fanfold/job";
 import {
   type AnyJob,
   type AnyPipeline,
   checkedJobOptions,
+  checkOptions,
   FanfoldError,
   needsAnotherRun,
+  type OptionNames,
   shownOption,
 } from "@fanfold/job";
 import { encodeValue } from "@fanfold/records";
@@ -18,7 +19,6 @@ import { foldersOf, type JobSpec } from "@fanfold/scheduler";
 import { needsStoreRun, resolveLocation, StoreRun } from "@fanfold/stores";
 import { handOverListings, temporaryFolder } from "@fanfold/tables";
 import { pinVariables, unpinVariables } from "@fanfold/worker";
-import { checkCall } from "../call-options.js";
 import { warnCaller } from "../process-warnings.js";
 import { sealedSecretsOf, type Upload, withFilesInPlace } from "../submission/brought.js";
 import { type Bundle, bundleJob, pathOf } from "../submission/bundle-job.js";
@@ -95,7 +95,7 @@ export async function runChanged<J extends AnyJob | AnyPipeline = AnyJob>(
   change: SpecChange,
 ): Promise<JobRun<J>> {
   const jobFile = pathOf(module);
-  checkCall("runJob", options, runOptions);
+  checkOptions("runJob", options, runOptions, "USAGE");
   options.signal?.throwIfAborted();
   return await withStoreRun(options, async (own) => {
     const [place, bundle] = await startPlace(jobFile, own);
@@ -313,7 +313,7 @@ export async function submitJob<J extends AnyJob | AnyPipeline = AnyJob>(
   options: RemoteOptions,
 ): Promise<JobRun<J>> {
   const jobFile = pathOf(module);
-  checkCall("submitJob", options, remoteOptions);
+  checkOptions("submitJob", options, remoteOptions, "USAGE");
   return await withStoreRun(options, (own) => submitFile<J>(jobFile, own));
 }
 

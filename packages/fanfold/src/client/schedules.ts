@@ -2,7 +2,14 @@
 
 import { randomUUID } from "node:crypto";
 import { DueTimes, dueTimeParam, paramsOfRun } from "@fanfold/coordinator";
-import { FanfoldError, type OptionNames, shownOption, type Warning, type WarningOptions } from "@fanfold/job";
+import {
+  checkOptions,
+  FanfoldError,
+  type OptionNames,
+  shownOption,
+  type Warning,
+  type WarningOptions,
+} from "@fanfold/job";
 import {
   type BackfillDays,
   type ScheduleAction,
@@ -11,7 +18,6 @@ import {
 } from "@fanfold/protocol";
 import type { RunPolicy, ScheduleSummary } from "@fanfold/scheduler";
 import { temporaryFolder } from "@fanfold/tables";
-import { checkCall } from "../call-options.js";
 import { warnCaller } from "../process-warnings.js";
 import { sealedSecretsOf, type Upload } from "../submission/brought.js";
 import { bundleJob, pathOf } from "../submission/bundle-job.js";
@@ -108,7 +114,7 @@ export async function scheduleJob(
   options: ScheduleOptions | FollowerOptions,
 ): Promise<ScheduleSummary> {
   const jobFile = pathOf(module);
-  checkCall("scheduleJob", options, scheduleOptions);
+  checkOptions("scheduleJob", options, scheduleOptions, "USAGE");
   const timing = { cron: "", timeZone: "UTC", ...checkedTiming(options) };
   if (timing.cron === "" && timing.after === undefined) throw new FanfoldError("USAGE", cronText);
   checkSchedule(options);
@@ -209,7 +215,7 @@ export async function getSchedule(name: string, target: ClientOptions): Promise<
  */
 export async function updateSchedule(name: string, options: ScheduleUpdate): Promise<ScheduleSummary> {
   checkName(name);
-  checkCall("updateSchedule", options, updateOptions);
+  checkOptions("updateSchedule", options, updateOptions, "USAGE");
   const { fields, uploads } = sealedSecretsOf(options);
   const changes = { ...checkedTiming(options), ...policyIn(options), ...fields };
   if (Object.keys(changes).length === 0)

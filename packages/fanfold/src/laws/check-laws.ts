@@ -4,16 +4,16 @@
  */
 
 import { compile } from "@fanfold/dataflow";
-import type { OptionNames } from "@fanfold/job";
 import {
   type AnyJob,
   type AnyPipeline,
+  checkOptions,
   FanfoldError,
   isPipeline,
   type JobDefinition,
+  type OptionNames,
   type RecordIn,
 } from "@fanfold/job";
-import { checkCall } from "../call-options.js";
 import { type Answer, type Difference, firstDifference, textOf } from "./answer.js";
 import { type GivenRecord, type LawInput, runArranged } from "./arranged-run.js";
 import { type Arrangement, comparisons, describeArrangement, type Law, lawTexts } from "./arrangement.js";
@@ -92,7 +92,7 @@ export async function checkLaws(
   given: AnyJob | AnyPipeline | ChainExport,
   options: HowToCheck & { readonly records: unknown },
 ): Promise<void> {
-  checkCall("checkLaws", options, lawOptions);
+  checkOptions("checkLaws", options, lawOptions, "USAGE");
   const { except = [], tolerance = 0 } = options;
   const input = await testedJob(given, options);
   const { job, records, params } = input;

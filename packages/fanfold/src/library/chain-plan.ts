@@ -11,7 +11,16 @@ import {
   type Split,
   shownOption,
 } from "@fanfold/job";
-import { Chain, type ChainInput, ChainPipeline, planWarnings, WritingChain } from "@fanfold/planner";
+import {
+  ancestorsOf,
+  Chain,
+  type ChainInput,
+  ChainPipeline,
+  codeOf,
+  lineOf,
+  planWarnings,
+  WritingChain,
+} from "@fanfold/planner";
 import { memoryBytesDefault } from "@fanfold/records";
 import type { JobSpec } from "@fanfold/scheduler";
 import { keepingRun, resolveLocation, urlLikeWarnings } from "@fanfold/stores";
@@ -53,7 +62,7 @@ export async function planChains(
   if (!isPortableName(name))
     throw new FanfoldError("USAGE", 'name must be 1 to 100 letters, digits, ".", "_" or "-".');
   const inputs = [...chains.inputs.values()];
-  if (inputs.some(isListOfFiles))
+  if (inputs.some((input) => isListOfFiles(input) && !isTakenAsTexts(input, outputs)))
     warn({
       code: "ARGUMENT_MISREAD",
       text: "from() takes an array as rows, so these rows are names of files. To read the files, pass a glob, or a reader as in from(paths, csv()). If the names are meant, pass paths.values().",
@@ -113,6 +122,18 @@ function unsaved(format: Readers[string]): Readers[string] {
 function isListOfFiles(input: ChainInput): boolean {
   const rows: readonly unknown[] = input.type === "rows" && Array.isArray(input.rows) ? input.rows : [];
   return rows.length > 0 && rows.every((row) => typeof row === "string" && namesFile(row));
+}
+
+/** Whether the first function that gets an input's rows reads no field that a text lacks, so that it may open the files itself. */
+function isTakenAsTexts(input: ChainInput, outputs: object): boolean {
+  const [first] = [...ancestorsOf(Object.values(outputs))]
+    .filter((chain) => lineOf(chain).at(-1)!.link === input)
+    .sort((a, b) => a.number - b.number)
+    .flatMap(({ link }) =>
+      link.type === "step" ? link.given.filter((each) => typeof each === "function") : [],
+    );
+  const reads = first && (codeOf(input).usesOf(first as never)?.reads ?? []);
+  return reads !== undefined && [...reads].every((name) => name in String.prototype);
 }
 
 /** The assumed size of a row in an array, by which a join chooses the side to keep in memory. */

@@ -48,7 +48,7 @@ import {
 import { guestMemoryCheck, listJob, openJob, outputPorts, publishAll } from "@fanfold/worker";
 import { isReadTwice, type PlannedChains } from "./chain-plan.js";
 import { rowCountOf, wholeInput } from "./input-batches.js";
-import { warnIfOwnInput } from "./own-input.js";
+import { withoutOwnInput } from "./own-input.js";
 import { type PipelinedSink, pipelinedSinkOf } from "./pipelined-sink.js";
 import { pipelinedSourceOf } from "./pipelined-source.js";
 import { ProgressBar } from "./progress-bar.js";
@@ -111,8 +111,9 @@ export class ChainRun {
       this.#jobId,
       this.#spec.out!,
     ];
-    const splits = await this.#listInputs();
-    for (const path of files) await warnIfOwnInput(path, { sources: this.#spec.sources ?? [], splits, warn });
+    let splits = await this.#listInputs();
+    for (const path of files)
+      splits = await withoutOwnInput(path, { sources: this.#spec.sources ?? [], splits, warn });
     const { basis } = this.#spec.options;
     if (isIdle(basis)) {
       idleLoadWarnings(this.#spec.options).forEach(warn);

@@ -102,12 +102,7 @@ async function inFolder<T>(
   held: Pick<RunScope, "inputs" | "closers">,
   run: (scope: RunScope) => Promise<T>,
 ): Promise<T> {
-  const [unknown] = checkOptions(method, options, names, "USAGE");
-  if (unknown !== undefined)
-    throw new FanfoldError(
-      "USAGE",
-      `${unknown.replace(", and is ignored", "")} The options are: ${Object.keys(names).join(", ")}.`,
-    );
+  checkOptions(method, options, names, "USAGE");
   const warnings = new RunWarnings(options, (error) => stop.abort(error));
   const given = options.signal as AbortSignal | undefined;
   given?.throwIfAborted();

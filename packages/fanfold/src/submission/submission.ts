@@ -57,10 +57,10 @@ import { withGroupedInputs } from "./grouped-inputs.js";
 import { withMappedStacks } from "./mapped-stacks.js";
 import { outputEffectsIn } from "./output-effects.js";
 import { loadingOf, outputTablesOf } from "./output-tables.js";
-import { warningsOf } from "./part-warnings.js";
 import { pipelinePart, scanOfInput } from "./pipeline-spec.js";
 import { identityOf } from "./run-identity.js";
 import type { SecretOptions } from "./secret-options.js";
+import { unusedOptionsOf } from "./unused-options.js";
 
 export interface SubmitOptions extends BundleOptions, JobOptions, SecretOptions {
   /**
@@ -189,14 +189,9 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
   if (code.job !== undefined) {
     const { job } = code;
     const own = { ...common, ...jobPart(job, options, records) };
-    const spec = {
-      ...own,
-      ...toldPart(
-        bundle,
-        [...withCode("OPTION_IGNORED", warningsOf(job)), ...jobEffectWarnings(job), ...pathWarnings(own)],
-        options,
-      ),
-    };
+    const unused = withCode("OPTION_IGNORED", unusedOptionsOf(job));
+    const warnings = [...unused, ...jobEffectWarnings(job), ...pathWarnings(own)];
+    const spec = { ...own, ...toldPart(bundle, warnings, options) };
     return { bundle, job, spec: withSplitChoices(spec, code, place) };
   }
   if (Object.keys(options.folders ?? {}).length > 0)

@@ -2,6 +2,7 @@
 import {
   type AnyJob,
   type AnyPipeline,
+  checkOptions,
   type OptionNames,
   type OutputOf,
   type OutputPair,
@@ -9,7 +10,6 @@ import {
   textsOf,
   WarningList,
 } from "@fanfold/job";
-import { checkCall } from "../call-options.js";
 import { runTasks } from "../laws/arranged-run.js";
 import type { Arrangement } from "../laws/arrangement.js";
 import type { RecordOf, RecordsOf } from "../laws/check-laws.js";
@@ -96,7 +96,7 @@ export async function testJob(
   job: AnyJob | AnyPipeline | ChainExport,
   options: { readonly records: unknown; readonly params?: Readonly<Record<string, unknown>> },
 ): Promise<object> {
-  checkCall("testJob", options, testOptions);
+  checkOptions("testJob", options, testOptions, "USAGE");
   const input = await testedJob(job, options);
   const output: OutputPair<AnyJob>[] = [];
   const outputs: Record<string, unknown[]> = {};

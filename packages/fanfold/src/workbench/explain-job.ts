@@ -6,6 +6,7 @@
 import { type Compiled, compile } from "@fanfold/dataflow";
 import {
   type AnyJob,
+  checkOptions,
   FanfoldError,
   formatName,
   inputBytesOf,
@@ -28,7 +29,6 @@ import {
 import { resolveLocation } from "@fanfold/stores";
 import { partsOfSplit, tableOf, temporaryFolder } from "@fanfold/tables";
 import { defaultSlots, forecastOf, resolveParams } from "@fanfold/worker";
-import { checkCall } from "../call-options.js";
 import { runOptions } from "../client/run-job.js";
 import { bundleJob } from "../submission/bundle-job.js";
 import { scanOfInput } from "../submission/pipeline-spec.js";
@@ -130,7 +130,7 @@ async function cachesOf(
 /** @throws the errors that `runJob` reports before the job starts. */
 export async function explainJob(module: string, options: ExplainOptions): Promise<JobExplanation> {
   // It accepts all options of `runJob`, so that one object serves both calls.
-  checkCall("explainJob", options, runOptions);
+  checkOptions("explainJob", options, runOptions, "USAGE");
   const bundle = await bundleJob(module, options);
   using dir = temporaryFolder("fanfold-explain-");
   try {

@@ -34,9 +34,14 @@ export async function* archivedFiles(
   const choice = await memberChoice(range.path, spec, warn);
   const [isZipped, isWhole] = [isZip(archive.head), range.end - range.start === range.fileBytes];
   let [example, chosen]: [string | undefined, number] = [undefined, 0];
+  const onLink = (name: string): void => {
+    if (!choice.has(name)) return;
+    const text = `${inputName(range.path)} has hard links, such as ${name}, which cannot be read; tar --hard-dereference stores them as files`;
+    warn({ code: "DATA_LEFT_OUT", topic: "hard link", text });
+  };
   const members = isZipped
     ? zipMembers(archive.file, spec, range.start === 0 ? choice.see : undefined)
-    : tarMembers(archive, spec, warn);
+    : tarMembers(archive, spec, onLink);
   for await (const member of members) {
     const name = member && plainName(member.name);
     // `archiveCuts` has seen the names of a tar file that is divided.

@@ -2,6 +2,7 @@
  * Chooses the members of one archive by their names. As in a folder, markers and names that start with "." are read only if a glob
  * spells out their first character. Other names that start with "_" are read, because web sites and source code are full of them.
  */
+import { posix } from "node:path";
 import type { ArchiveSpec, Warn } from "@fanfold/job";
 import { inputName } from "@fanfold/stores";
 import { isMarker } from "../marker-names.js";
@@ -25,17 +26,27 @@ export function plainName(name: string): string {
 export async function memberChoice(path: string, spec: ArchiveSpec, warn: Warn): Promise<MemberChoice> {
   const verdictOf = await verdictsOf(spec);
   const names = new Set<string>();
+  const extensions = new Set<string>();
+  /** The first hidden member with each extension. */
+  const hidden = new Map<string, string>();
   let keptBytes = 0;
   return {
     has: (name) => verdictOf(plainName(name)) === "read",
     see(given) {
       const name = plainName(given);
       const verdict = verdictOf(name);
-      if (verdict === "hidden" && mayBeData(name))
+      if (verdict === "unwanted") return;
+      const extension = posix.extname(name).toLowerCase();
+      if (verdict === "read") extensions.add(extension);
+      else if (mayBeData(name)) hidden.getOrInsert(extension, name);
+      // Nothing in an archive is checked against a folder such as `_delta_log`.
+      const isInLog = verdict === "hidden" && /(?:^|\/)_[^/]*\//.test(name) && mayBeData(name);
+      const left = isInLog ? name : extension !== "" && extensions.has(extension) && hidden.get(extension);
+      if (left)
         warn({
           code: "DATA_LEFT_OUT",
           topic: "hidden members",
-          text: `${inputName(path)} has hidden members, such as ${name}, which are not read; to read them, spell out the "." or "_" in the option only of inArchives`,
+          text: `${inputName(path)} has hidden members, such as ${left}, which are not read; to read them, spell out the "." or "_" in the option only of inArchives, or exclude them there with "!"`,
         });
       if (verdict !== "read") return;
       if (names.has(name))
@@ -78,7 +89,6 @@ function isHidden(part: string): boolean {
   return part.startsWith(".") || isMarker(part);
 }
 
-/** A folder such as `_delta_log` is worth a warning too, because nothing in an archive is checked against it. */
 function mayBeData(name: string): boolean {
   const part = name.match(hiddenName)!.find(isHidden)!;
   return part.startsWith(".") ? !isMarker(part) : !name.endsWith(part);

@@ -2,8 +2,8 @@
  * Reads a tar archive as a stream: the ustar, pax and GNU variants. The `tar` package decodes the headers. Its
  * streams are not used, because they cannot seek past a member or begin in the middle of a file.
  */
-import type { ArchiveSpec, Warn } from "@fanfold/job";
-import { type ByteReader, inputName } from "@fanfold/stores";
+import type { ArchiveSpec } from "@fanfold/job";
+import type { ByteReader } from "@fanfold/stores";
 import type { Header } from "tar/core/raw";
 import { unsupported } from "../file-errors.js";
 import type { OpenInput } from "../open-input.js";
@@ -27,7 +27,7 @@ type Extension = { path?: string; size?: number; isSparse?: boolean };
 export async function* tarMembers(
   input: OpenInput,
   spec: ArchiveSpec,
-  warn?: Warn,
+  onLink?: (name: string) => void,
 ): AsyncGenerator<TarMember | undefined, void, undefined> {
   const { Header } = await import("tar/core/raw");
   const { path, end, fileBytes } = input.file.range;
@@ -63,12 +63,7 @@ export async function* tarMembers(
     const name = String(extension.path ?? header.path);
     if (header.type === "SparseFile" || header.type === "ContinuationFile" || extension.isSparse)
       throw unsupported(path, `has a sparse or divided member, ${name}, which cannot be read`);
-    if (header.type === "Link")
-      warn?.({
-        code: "DATA_LEFT_OUT",
-        topic: "hard link",
-        text: `${inputName(path)} has hard links, such as ${name}, which are left out; tar --hard-dereference stores them as files`,
-      });
+    if (header.type === "Link") onLink?.(name);
     const isFile = ["File", "OldFile", "ContiguousFile", "Unsupported"].includes(header.type);
     yield isFile ? { name, bytes, start, open: () => Promise.resolve(tape.reader(bytes)) } : undefined;
     yield* tape.passTo(next);

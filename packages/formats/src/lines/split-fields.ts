@@ -49,7 +49,7 @@ function lookForEscapes(
   { bytes, length }: LineBlock,
   { path, warn }: BlockContext,
 ): void {
-  if (delimiter !== "\t" || !/-\d{5,}\.tsv$/.test(path)) return;
+  if (delimiter !== "\t" || !ownOutput.test(path)) return;
   const at = bytes.subarray(0, length).indexOf(backslash);
   if (at < 0 || !/\\[tnr\\]/.test(bytes.toString("latin1", at, length))) return;
   const advice = "use splitFields({ …, escapes: true }) to get the values that were written";
@@ -98,6 +98,7 @@ function lookForOtherRows(
     const [, ...rests] = text.split(`\n${delimiter}${delimiter}`);
     return rests.some((rest) => /^\r?\n/.test(rest.replaceAll(delimiter, "")));
   };
+  if (ownOutput.test(path)) return;
   if (!hasEmptyRow(0) && !(length > edgeBytes && hasEmptyRow(length - edgeBytes))) return;
   const advice = "for a spreadsheet's table use csv(), which skips empty rows and a title above the header";
   warn?.({
@@ -107,6 +108,8 @@ function lookForOtherRows(
   });
 }
 
+/** Matches the name of a file of `tsv()`. All its lines are rows. */
+const ownOutput = /-\d{5,}\.tsv$/;
 /** How many bytes are searched at each end of a block. This covers a title or an empty row. */
 const edgeBytes = 1024;
 const [lineFeed, quote] = [10, 34];

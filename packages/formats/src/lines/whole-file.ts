@@ -53,7 +53,7 @@ export async function wholeFileBatch(
 
 /**
  * An archive of text files is valid UTF-8 itself, so decoding does not reveal it. A job that sets `encoding` or
- * `invalid` may mean to read any file as text, so it only gets a warning.
+ * `invalid` may mean to read any file as text, so it can confirm that.
  */
 function checkNotArchive(
   bytes: Buffer,
@@ -61,7 +61,7 @@ function checkNotArchive(
 ): void {
   const signature = signatureOf(bytes);
   // Without zero bytes, a file such as Rich Text is text too.
-  if (signature === undefined || !bytes.includes(0)) return;
+  if (signature === undefined || !bytes.includes(0) || decoding.encoding === "binary") return;
   const error = notText(path, signature);
   if (decoding.encoding !== "UTF-8" || decoding.invalid === "replace")
     warn?.({ code: "FORMAT_AMBIGUOUS", topic: "not text", text: error.message });

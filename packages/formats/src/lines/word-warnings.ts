@@ -36,7 +36,7 @@ export function wordCheck(pattern: RegExp | undefined): (block: LineBlock, conte
     const text = block.bytes.subarray(0, block.length);
     const found = warnings.find(({ bytes }) => text.includes(bytes));
     if (found !== undefined)
-      warn?.({ code: "VALUE_CHANGED", topic: "words", text: `${path} ${found.message}` });
+      warn?.({ code: "DATA_UNUSUAL", topic: "words", text: `${path} ${found.message}` });
     warnings = found === undefined ? warnings.filter(({ isSampled }) => !isSampled) : [];
   };
 }

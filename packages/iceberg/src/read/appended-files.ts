@@ -119,7 +119,7 @@ function appendsAmong(
   if (changes.length > 0) {
     const more = changes.length > namedMax ? ` and ${changes.length - namedMax} more` : "";
     const text = `These snapshots of ${table.name} delete or change rows, and are left out: ${changes.slice(0, namedMax).map(idOf).join(", ")}${more}.`;
-    warn({ code: "DATA_LEFT_OUT", text });
+    warn({ code: "EXTRAS_LEFT_OUT", text });
   }
   return all.filter(({ type }) => type === "append");
 }

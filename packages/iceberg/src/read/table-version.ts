@@ -1,7 +1,5 @@
-/** Finds the snapshot and the columns that an input reads. */
-import { ColumnNames } from "@fanfold/formats";
 import { catalogScheme, FanfoldError, type ParquetSpec, type ReaderSpec, type Warn } from "@fanfold/job";
-import type { LoggedColumn, TableInput } from "@fanfold/tables";
+import { declaredAmong, type LoggedColumn, type TableInput } from "@fanfold/tables";
 import { Catalog } from "../catalog/catalog.js";
 import { type Metadata, type Snapshot, schemaOf, snapshotWith } from "../format/metadata.js";
 import { allFields, declarationOf, type Field, kindOf, scalarTypeOf } from "../format/schema.js";
@@ -82,16 +80,7 @@ export function declaredColumns(
   { fields }: ParquetSpec,
   warn: Warn,
 ): readonly DeclaredColumn[] {
-  const names = new ColumnNames(columns.map(({ name }) => name));
-  const declared = (fields ?? []).flatMap((field) => {
-    const column = columns[names.indexOf(field.name)];
-    if (column !== undefined) return { field, column };
-    const message = `the Iceberg table ${table.name} has no column "${field.name}", but ${names}`;
-    if (!field.isOptional)
-      throw new FanfoldError("RECORD_MALFORMED", message, { details: { path: table.name, retry: "never" } });
-    warn({ code: "COLUMN_MISSING", text: message });
-    return [];
-  });
+  const declared = declaredAmong(fields ?? [], columns, { kind: "Iceberg", path: table.name, warn });
   for (const column of fields === undefined ? columns : declared.map((each) => each.column)) {
     const feature = allFields([column]).map(lackingIn).find(Boolean);
     if (feature !== undefined)

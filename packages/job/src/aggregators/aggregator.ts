@@ -151,8 +151,7 @@ const options: OptionNames<AggregatorDefinition<never, never, unknown>> = {
  * });
  */
 export function defineAggregator<V, S, R = S>(definition: AggregatorDefinition<V, S, R>): Aggregator<V, R> {
-  const [unknown] = checkOptions("defineAggregator", definition ?? {}, options, "JOB_INVALID");
-  if (unknown !== undefined) throw new FanfoldError("JOB_INVALID", unknown);
+  checkOptions("defineAggregator", definition ?? {}, options);
   for (const name of ["initial", "add", "merge", "finish"] as const) {
     const given: unknown = definition?.[name];
     if (given === undefined && (name === "merge" || name === "finish")) continue;

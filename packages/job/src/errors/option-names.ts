@@ -1,4 +1,4 @@
-/** Detects misspelled options, which would otherwise change a result silently. */
+/** Refuses unknown options, which would otherwise change a result silently. */
 import { type ErrorCode, FanfoldError } from "./fanfold-error.js";
 
 /**
@@ -10,15 +10,8 @@ export type OptionNames<T> = { readonly [N in keyof T]-?: readonly string[] };
 /** `OptionNames` for any options. */
 export type AnyOptionNames = Readonly<Record<string, readonly string[]>>;
 
-interface UnknownOption {
-  readonly name: string;
-  /** The option that was probably intended. */
-  readonly meant: string | undefined;
-}
-
 /**
- * Throws for a misspelled option of `owner`. Returns a warning for each other unknown property, which may
- * belong to the caller if the object serves several purposes.
+ * Refuses the properties of `given` that are not options of `owner`, unless they are `undefined`.
  *
  * @throws `code`, naming the option that was most likely meant.
  */
@@ -26,54 +19,22 @@ export function checkOptions(
   owner: string,
   given: unknown,
   names: AnyOptionNames,
-  code: ErrorCode,
-): readonly string[] {
-  if (typeof given !== "object" || given === null) {
-    return [`${owner}: ${JSON.stringify(given)} is not an object of options, and is ignored.`];
-  }
-  return unknownOptions(given, names).map(({ name, meant }) => {
-    const text = `${owner}: ${JSON.stringify(name)} is not an option`;
-    if (meant === undefined) return `${text}, and is ignored.`;
-    throw new FanfoldError(code, `${text}; did you mean "${meant}"?`);
-  });
-}
-
-/** A part of a job, such as a reader, that may have been given options without effect. */
-export interface Warned {
-  /** The warnings, which are shown once when the job is submitted. */
-  readonly warnings?: readonly string[];
-}
-
-/**
- * Returns the warnings of a part. It checks their type, because a custom sink may use the property for
- * something else.
- */
-export function warningsOfPart(part: unknown): readonly string[] {
-  const given: unknown = (part as Warned | undefined)?.warnings;
-  return Array.isArray(given) ? given.filter((text) => typeof text === "string") : [];
-}
-
-/** Checks options, and returns their warnings together with `others`. @throws `JOB_INVALID` */
-export function warned(
-  owner: string,
-  given: unknown,
-  names: AnyOptionNames,
-  others: readonly string[] = [],
-): Warned {
-  const warnings = [...checkOptions(owner, given, names, "JOB_INVALID"), ...others];
-  return warnings.length === 0 ? {} : { warnings };
-}
-
-/**
- * Returns the properties of `given` that are not options, ignoring those that are `undefined`. A property
- * counts as a misspelling only if it resembles an option that is not given too.
- */
-function unknownOptions(given: object, names: AnyOptionNames): readonly UnknownOption[] {
-  const isGiven = (name: string): boolean => (given as Readonly<Record<string, unknown>>)[name] !== undefined;
-  const open = Object.fromEntries(Object.entries(names).filter(([name]) => !isGiven(name)));
-  return Object.keys(given)
-    .filter((name) => !Object.hasOwn(names, name) && isGiven(name))
-    .map((name) => ({ name, meant: nearestName(name, open) }));
+  code: ErrorCode = "JOB_INVALID",
+): void {
+  if (typeof given !== "object" || given === null)
+    throw new FanfoldError(code, `${owner}: ${shownOption(given)} is not an object of options.`);
+  const isGiven = (name: string): boolean => Reflect.get(given, name) !== undefined;
+  const unknown = Object.keys(given).find((name) => !Object.hasOwn(names, name) && isGiven(name));
+  if (unknown === undefined) return;
+  const meant = nearestName(
+    unknown,
+    Object.fromEntries(Object.entries(names).filter(([name]) => !isGiven(name))),
+  );
+  const advice =
+    meant === undefined
+      ? `. The options are: ${Object.keys(names).join(", ")}.`
+      : `; did you mean "${meant}"?`;
+  throw new FanfoldError(code, `${owner}: ${JSON.stringify(unknown)} is not an option${advice}`);
 }
 
 /**
@@ -94,6 +55,11 @@ export function nearestName(wanted: string, names: AnyOptionNames): string | und
     least = distance;
   }
   return nearest;
+}
+
+/** Like `nearestName`, for names without synonyms. */
+export function nearestAmong(wanted: string, names: readonly string[]): string | undefined {
+  return nearestName(wanted, Object.fromEntries(names.map((name) => [name, []])));
 }
 
 /** Removes case and separators, so that `max_attempts` and `maxattempts` match `maxAttempts`. */

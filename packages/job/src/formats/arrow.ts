@@ -1,4 +1,4 @@
-import { type OptionNames, warned } from "../errors/option-names.js";
+import { checkOptions, type OptionNames } from "../errors/option-names.js";
 import type { ArrowSpec, Reader, Writer } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
 import { type ColumnRecord, columnSpecs, type NestedColumns } from "./schema.js";
@@ -48,7 +48,7 @@ export function arrow<const F extends NestedColumns>(
 export function arrow(options: ArrowOptions & { readonly types: NestedColumns }): Writer;
 export function arrow<T = Readonly<Record<string, unknown>>>(options?: ArrowOptions): Reader<T> & Writer;
 export function arrow(options: AnyArrowOptions = {}): Reader<unknown> & Writer {
-  const warnings = warned("arrow", options, arrowOptions);
+  checkOptions("arrow", options, arrowOptions);
   const { fields, compression = "none", stream = false } = options;
   if (!["none", "lz4", "zstd"].includes(compression))
     throw formatInvalid('arrow: compression must be "none", "lz4" or "zstd"');
@@ -63,5 +63,5 @@ export function arrow(options: AnyArrowOptions = {}): Reader<unknown> & Writer {
     ...(compression === "none" ? {} : { compression }),
     ...(stream ? { isStream: true } : {}),
   };
-  return { reader, writer, ...warnings };
+  return { reader, writer };
 }

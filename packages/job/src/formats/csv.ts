@@ -1,4 +1,4 @@
-import { type OptionNames, warned } from "../errors/option-names.js";
+import { checkOptions, type OptionNames } from "../errors/option-names.js";
 import { type CompressionOption, compressionPart } from "./compression.js";
 import type { CsvReaderSpec, CsvWriterSpec } from "./csv-spec.js";
 import { type DateColumns, type DateOptions, datedFields } from "./date-format.js";
@@ -94,8 +94,6 @@ export interface CsvOptions extends TextOptions, DateOptions, CompressionOption 
   readonly spreadsheet?: boolean;
 }
 
-const nullless = "csv: nulls is for declared fields, and has no effect without fields.";
-
 export const csvOptions: OptionNames<CsvOptions & FieldOptions<FlatFields>> = {
   delimiter: ["separator", "sep"],
   header: [],
@@ -144,17 +142,17 @@ export function csv<const F extends FlatFields>(
 export function csv<T extends CsvRow = CsvRow>(options?: CsvOptions): Reader<T> & Writer;
 export function csv(options: CsvOptions & Partial<FieldOptions<FlatFields>> = {}): Reader<unknown> & Writer {
   checkValues(options);
-  const odd = options.nulls !== undefined && options.fields === undefined ? [nullless] : [];
+  if (options.nulls !== undefined && options.fields === undefined)
+    throw formatInvalid("csv: nulls applies to declared fields. Declare them, or use guess({ nulls }).");
   const dated = datedFields(
     "csv",
     options.fields === undefined ? undefined : fieldSpecs("csv", options.fields),
     options,
   );
-  const warnings = warned("csv", options, csvOptions, odd);
+  checkOptions("csv", options, csvOptions);
   return {
     reader: readerOf(options, dated.fields),
     writer: { ...writerOf(options, dated.dates), ...compressionPart("csv", options) },
-    ...warnings,
   };
 }
 

@@ -181,6 +181,10 @@ export function datedFields(
       ? `names "${others[0]}", which is not declared as "date" or "timestamp"`
       : undefined);
   if (problem !== undefined) throw formatInvalid(`${owner}: dateFormat ${problem}`);
+  const mayHoldTimes = ({ type, nested }: FieldSpec): boolean =>
+    isTime(type) || /^(?:any|json)$/.test(type) || nested !== undefined;
+  if ("dateFormat" in general && fields?.some(mayHoldTimes) === false)
+    throw formatInvalid(`${owner}: dateFormat applies to no field. Declare one as "date" or "timestamp".`);
   const nestings = (fields ?? []).flatMap(({ name, nested }) => (nested ? { name, nested } : []));
   const columns = [...declared, ...decimals, ...nestings, ...others.map((name) => ({ name }))].map(
     (column) => ({
@@ -199,4 +203,15 @@ export function datedFields(
         ? undefined
         : { ...general, ...zone, columns },
   };
+}
+
+/** Without `fields`, a format can write dates by a pattern, but has no field to read them into. Returns that problem, if it has it. */
+export function unreadDateFormat(format: object): string | undefined {
+  const { reader, writer } = format as {
+    readonly reader?: { readonly kind: string; readonly fields?: unknown };
+    readonly writer?: { readonly dates?: DateColumns };
+  };
+  const { dateFormat, columns = [] } = writer?.dates ?? {};
+  if (reader?.fields !== undefined || (dateFormat === undefined && columns.length === 0)) return undefined;
+  return `${reader!.kind}: dateFormat reads only fields that are declared as "date" or "timestamp". Declare them, or use guess({ dateFormat })`;
 }

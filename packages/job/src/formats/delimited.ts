@@ -1,6 +1,6 @@
 /** Formats for delimited lines without quoting: `splitFields` and `tsv`. */
 
-import { type OptionNames, warned } from "../errors/option-names.js";
+import { checkOptions, type OptionNames } from "../errors/option-names.js";
 import { type CompressionOption, compressionPart } from "./compression.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
 import type { Reader, Writer } from "./format.js";
@@ -31,7 +31,7 @@ export interface SplitFieldsOptions<N extends readonly number[]> extends TextOpt
 export function splitFields<const N extends readonly number[]>(
   options: SplitFieldsOptions<N>,
 ): Reader<{ readonly [I in keyof N]: string }> {
-  const warnings = warned("splitFields", options, splitFieldsOptions);
+  checkOptions("splitFields", options, splitFieldsOptions);
   const delimiter = options.delimiter ?? "\t";
   if (typeof delimiter !== "string" || !/^[^\r\n\u0080-\uffff]$/.test(delimiter)) {
     throw formatInvalid("splitFields: the delimiter must be one ASCII character other than a line end");
@@ -47,7 +47,7 @@ export function splitFields<const N extends readonly number[]>(
   if (typeof escapes !== "boolean") throw formatInvalid("splitFields: escapes must be true or false");
   const decoding = decodingOf("splitFields", options);
   const reader = { kind: "splitFields", delimiter, fields: [...fields], ...decoding } as const;
-  return { reader: escapes ? { ...reader, hasEscapes: true } : reader, ...warnings };
+  return { reader: escapes ? { ...reader, hasEscapes: true } : reader };
 }
 
 const splitFieldsOptions: OptionNames<SplitFieldsOptions<readonly number[]>> = {
@@ -72,6 +72,6 @@ export function tsv(): Writer;
 // The first overload lets `tsv` stand for a function with any parameters, as in `names.map(tsv)`.
 export function tsv(options?: CompressionOption): Writer;
 export function tsv(options: CompressionOption = {}): Writer {
-  const warnings = warned("tsv", options, { compression: [] });
-  return { writer: { kind: "tsv", ...compressionPart("tsv", Object(options)) }, ...warnings };
+  checkOptions("tsv", options, { compression: [] });
+  return { writer: { kind: "tsv", ...compressionPart("tsv", Object(options)) } };
 }

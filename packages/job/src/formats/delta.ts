@@ -1,4 +1,4 @@
-import { type OptionNames, warned } from "../errors/option-names.js";
+import { checkOptions, type OptionNames } from "../errors/option-names.js";
 import { msOfDuration } from "../values/duration.js";
 import type { Reader, TableKind, UpsertSpec, Writer } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
@@ -98,7 +98,7 @@ export function delta<T = Readonly<Record<string, unknown>>>(options?: {
   readonly timeZone?: string | undefined;
 }): Reader<T>;
 export function delta(options: GivenOptions = {}): Reader<unknown> & Writer {
-  const warnings = warned("delta", options, deltaOptions);
+  checkOptions("delta", options, deltaOptions);
   if (options.commitEvery !== undefined)
     throw formatInvalid(
       "delta: commitEvery is only for postgresSink(). A Delta table takes one commit, which blocks no other writer",
@@ -139,7 +139,6 @@ export function delta(options: GivenOptions = {}): Reader<unknown> & Writer {
         ...upkeepOf(options),
       },
     },
-    ...warnings,
   };
 }
 

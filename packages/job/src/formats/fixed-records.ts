@@ -1,4 +1,4 @@
-import { type OptionNames, warned } from "../errors/option-names.js";
+import { checkOptions, type OptionNames } from "../errors/option-names.js";
 import type { Reader, Writer } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
 
@@ -29,7 +29,7 @@ export interface FixedRecordsOptions {
  * fixedRecords({ bytes: 100, keyBytes: 10 })
  */
 export function fixedRecords(options: FixedRecordsOptions): Reader<FixedRecord> & Writer {
-  const warnings = warned("fixedRecords", options, fixedRecordsOptions);
+  checkOptions("fixedRecords", options, fixedRecordsOptions);
   const { bytes, keyBytes = 0 } = options;
   if (!Number.isSafeInteger(bytes) || bytes < 1 || bytes > fixedRecordBytesMax) {
     throw formatInvalid(`fixedRecords: bytes must be a whole number from 1 to ${fixedRecordBytesMax}`);
@@ -40,7 +40,6 @@ export function fixedRecords(options: FixedRecordsOptions): Reader<FixedRecord> 
   return {
     reader: { kind: "fixedRecords", bytes, keyBytes },
     writer: { kind: "fixedRecords", bytes },
-    ...warnings,
   };
 }
 

@@ -4,7 +4,6 @@
  */
 
 import { FanfoldError } from "../errors/fanfold-error.js";
-import type { Warned } from "../errors/option-names.js";
 import type { Warn } from "../warning-list.js";
 import type { CompressionOption } from "./compression.js";
 import type { CsvReaderSpec, CsvWriterSpec } from "./csv-spec.js";
@@ -15,19 +14,19 @@ import type { ColumnSpec, FieldSpec } from "./schema.js";
 declare const recordType: unique symbol;
 
 /** A file format that can be read. `Record` is the type of its records, and exists only at compile time. */
-export interface Reader<Record> extends Warned {
+export interface Reader<Record> {
   readonly reader: ReaderSpec;
   readonly [recordType]?: Record;
 }
 
 /** An input other than files, such as a database table. */
-export interface Source<Record> extends Warned {
+export interface Source<Record> {
   readonly reader: SourceSpec;
   readonly [recordType]?: Record;
 }
 
 /** How a job's output files are written. */
-export interface Writer extends Warned {
+export interface Writer {
   readonly writer: WriterSpec;
 }
 

@@ -1,4 +1,4 @@
-import { type AnyOptionNames, type Warned, warned } from "../errors/option-names.js";
+import { type AnyOptionNames, checkOptions } from "../errors/option-names.js";
 import { type CsvOptions, csvOptions } from "./csv.js";
 import { textOptions } from "./decoding.js";
 import { formatInvalid } from "./format-invalid.js";
@@ -22,7 +22,7 @@ export interface GuessOptions
 }
 
 /** The second argument of a `from()` whose reader is guessed in part. */
-export interface Guess extends Warned {
+export interface Guess {
   readonly guess: GuessOptions;
 }
 
@@ -49,7 +49,7 @@ export function guess(options: GuessOptions = {}): Guess {
     fields: ["types", "schema", "dtype", "columns"],
   });
   for (const name of writingOptions) delete names[name];
-  const warnings = warned("guess", options, names);
+  checkOptions("guess", options, names);
   const given: GuessOptions = chosen(Object(options), names);
   if (!["csv", "jsonLines", "textLines"].includes(given.format ?? "csv"))
     throw formatInvalid(
@@ -58,7 +58,7 @@ export function guess(options: GuessOptions = {}): Guess {
   if (typeof (given.fields ?? {}) !== "object" || Array.isArray(given.fields))
     throw formatInvalid('guess: fields must map names to types, as in { zip: "string" }');
   // Whatever takes a reader asks for this property.
-  return Object.defineProperty({ guess: given, ...warnings }, "reader", {
+  return Object.defineProperty({ guess: given }, "reader", {
     get(): never {
       throw formatInvalid(
         'guess() works only as the second argument of from(). Elsewhere, use the reader that "fanfold schema" prints.',

@@ -1,4 +1,4 @@
-import { type OptionNames, warned } from "../errors/option-names.js";
+import { checkOptions, type OptionNames } from "../errors/option-names.js";
 import type { Reader, Writer } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
 import { withLeaves } from "./nested-values.js";
@@ -47,7 +47,7 @@ export function iceberg<T = AnyRow>(options?: IcebergOptions & { readonly fields
 export function iceberg(
   options: IcebergOptions & { readonly fields?: NestedColumns | undefined } = {},
 ): Reader<unknown> {
-  const warnings = warned("iceberg", options, optionNames);
+  checkOptions("iceberg", options, optionNames);
   const merge = ["upsert", "update", "sync"].find((option) => Reflect.get(options, option) !== undefined);
   // Ignoring it would append the keys a second time.
   if (merge !== undefined)
@@ -80,7 +80,6 @@ export function iceberg(
       table: { kind: "iceberg", ...(name && { name }), ...(partitionBy && { partitionBy }), ...read },
     },
     ...(name && { paths: [`${catalogScheme}${name}`] }),
-    ...warnings,
   };
   return table;
 }

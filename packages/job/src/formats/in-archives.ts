@@ -1,5 +1,5 @@
 /** Files within tar and zip archives. */
-import { type OptionNames, warned } from "../errors/option-names.js";
+import { checkOptions, type OptionNames } from "../errors/option-names.js";
 import { type CompressionOption, compressionPart } from "./compression.js";
 import type { ArchiveSpec, Reader, Writer } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
@@ -46,7 +46,7 @@ export const archiveOptions: OptionNames<InArchivesOptions> = {
 export function inArchives<T>(format: Reader<T> & Writer, given?: InArchivesOptions): Reader<T> & Writer;
 export function inArchives<T>(format: Reader<T>, given?: InArchivesOptions): Reader<T>;
 export function inArchives(format: Reader<unknown>, given: InArchivesOptions = {}): Reader<unknown> {
-  const { reader, writer, warnings = [] } = Object(format) as Partial<Reader<unknown> & Writer>;
+  const { reader, writer } = Object(format) as Partial<Reader<unknown> & Writer>;
   const kind: string | undefined = reader?.kind;
   if (reader === undefined || kind === "source" || kind === "files")
     throw formatInvalid(
@@ -62,10 +62,10 @@ export function inArchives(format: Reader<unknown>, given: InArchivesOptions = {
     ...limitOf("maxMembers", given.maxMembers),
     ...limitOf("maxBytes", given.maxBytes),
   };
+  checkOptions("inArchives", given, archiveOptions);
   return {
     reader: { ...reader, archives },
     ...(writer && { writer: { ...writer, archives: {}, ...compressionPart("inArchives", given) } }),
-    ...warned("inArchives", given, archiveOptions, warnings),
   };
 }
 

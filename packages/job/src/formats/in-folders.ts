@@ -1,6 +1,6 @@
 /** Partitioned tables in the layout of Hive, Spark and DuckDB: `date=2026-12-21/country=de/`. */
 
-import { type OptionNames, warned } from "../errors/option-names.js";
+import { checkOptions, type OptionNames } from "../errors/option-names.js";
 import { asDate, type TemporalTime } from "../values/temporal.js";
 import type { FolderSpec, FolderValue, Reader, Writer } from "./format.js";
 import { readerFacts } from "./format-facts.js";
@@ -36,7 +36,7 @@ export function inFolders<const N extends string, F extends Writer | (Reader<unk
 ): F {
   const { only, nulls } = given;
   // A format that takes `types` has a reader too, although its type hides it. Any other is refused below.
-  const { reader, writer, warnings: others = [] } = format as Reader<unknown> & Partial<Writer>;
+  const { reader, writer } = format as Reader<unknown> & Partial<Writer>;
   checkFolderNames("inFolders", names);
   if (reader?.table !== undefined)
     throw formatInvalid(
@@ -68,11 +68,11 @@ export function inFolders<const N extends string, F extends Writer | (Reader<unk
     ...(only === undefined ? {} : { only: Object.fromEntries(chosen) }),
     ...(nulls === undefined ? {} : { nulls }),
   };
+  checkOptions("inFolders", given, options);
   return {
     ...format,
     reader: { ...reader, folders },
     ...(writer && { writer: { ...writer, folders: { names } } }),
-    ...warned("inFolders", given, options, others),
   };
 }
 

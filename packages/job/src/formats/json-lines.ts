@@ -1,4 +1,4 @@
-import { type OptionNames, warned } from "../errors/option-names.js";
+import { checkOptions, type OptionNames } from "../errors/option-names.js";
 import { type CompressionOption, compressionPart } from "./compression.js";
 import { type DateOptions, datedFields } from "./date-format.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
@@ -57,7 +57,7 @@ export function jsonLines(
 ): Reader<unknown> & Writer {
   const declared = options.fields === undefined ? undefined : jsonFieldSpecs("jsonLines", options.fields);
   const { fields, dates } = datedFields("jsonLines", declared, options);
-  const warnings = warned("jsonLines", options, { fields: [], ...jsonOptions, bigints: [] });
+  checkOptions("jsonLines", options, { fields: [], ...jsonOptions, bigints: [] });
   if (!["string", "number"].includes(options.bigints ?? "string"))
     throw formatInvalid('jsonLines: bigints must be "string" or "number"');
   const lines = options.lines === true ? { lines: true as const } : {};
@@ -81,7 +81,6 @@ export function jsonLines(
       ...(dates === undefined ? {} : { dates }),
       ...(options.bigints === "number" && { bigints: "number" }),
     },
-    ...warnings,
   };
 }
 

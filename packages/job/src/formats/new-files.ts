@@ -1,4 +1,4 @@
-import { type OptionNames, warned } from "../errors/option-names.js";
+import { checkOptions, type OptionNames } from "../errors/option-names.js";
 import { msOfDuration } from "../values/duration.js";
 import type { Reader } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
@@ -27,10 +27,10 @@ const optionNames: OptionNames<NewFilesOptions> = {
  * newFiles(jsonLines(), { minAge: "1m" })
  */
 export function newFiles<T>(format: Reader<T>, options: NewFilesOptions = {}): Reader<T> {
-  const { reader, warnings: others = [] } = format ?? {};
+  const { reader } = format ?? {};
   if (typeof reader !== "object" || (reader.kind as string) === "source" || reader.table !== undefined)
     throw formatInvalid("newFiles: it takes a reader of plain files, such as jsonLines() or parquet()");
-  const warnings = warned("newFiles", options, optionNames, others);
+  checkOptions("newFiles", options, optionNames);
   const { minAge = "0s", maxFiles, ifChanged } = options;
   const minAgeMs = msOfDuration(String(minAge));
   if (Number.isNaN(minAgeMs))
@@ -40,5 +40,5 @@ export function newFiles<T>(format: Reader<T>, options: NewFilesOptions = {}): R
   if (ifChanged !== undefined && ifChanged !== "load" && ifChanged !== "ignore")
     throw formatInvalid('newFiles: ifChanged must be "load" or "ignore"');
   const rules = { minAgeMs, ...(maxFiles && { maxFiles }), ...(ifChanged && { ifChanged }) };
-  return { reader: { ...reader, newFiles: rules }, ...warnings };
+  return { reader: { ...reader, newFiles: rules } };
 }

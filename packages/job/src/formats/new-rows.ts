@@ -1,4 +1,4 @@
-import { type OptionNames, warned } from "../errors/option-names.js";
+import { checkOptions, type OptionNames } from "../errors/option-names.js";
 import type { InputSpec, Reader, Source } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
 import { ownPathsOf } from "./table-facts.js";
@@ -29,12 +29,12 @@ export function newRows<T>(
 ): Reader<T> & { readonly paths: readonly string[] };
 export function newRows<T>(table: Reader<T>, options?: NewRowsOptions): Reader<T>;
 export function newRows(input: Source<unknown> | Reader<unknown>, options: NewRowsOptions = {}): object {
-  const { reader, warnings: others = [] } = input ?? {};
+  const { reader } = input ?? {};
   if (typeof reader !== "object" || (reader.kind === "source" ? reader.position : reader.table) === undefined)
     throw formatInvalid(
       "newRows: it takes kafka(), delta(), iceberg(), or a defineSource() that has a position. For plain files, use newFiles()",
     );
-  const warnings = warned("newRows", options, optionNames, others);
+  checkOptions("newRows", options, optionNames);
   const { skipChanges = false } = options;
   if (typeof skipChanges !== "boolean") throw formatInvalid("newRows: skipChanges must be true or false");
   if (skipChanges && reader.kind === "source") throw formatInvalid("newRows: skipChanges is only for tables");
@@ -42,7 +42,6 @@ export function newRows(input: Source<unknown> | Reader<unknown>, options: NewRo
   return {
     reader: { ...reader, newRows: skipChanges ? { skipsChanges: true } : {} },
     ...(paths && { paths }),
-    ...warnings,
   };
 }
 

@@ -1,4 +1,4 @@
-import { type OptionNames, warned } from "../errors/option-names.js";
+import { checkOptions, type OptionNames } from "../errors/option-names.js";
 import type { ParquetSpec, Reader, Writer } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
 import { type ColumnRecord, columnSpecs, type NestedColumns } from "./schema.js";
@@ -47,12 +47,11 @@ export function parquet(options: AnyOptions = {}): Reader<unknown> & Writer {
   const { fields, compression } = options;
   if (![undefined, "zstd", "snappy"].includes(compression))
     throw formatInvalid('parquet: compression must be "zstd", or left out for Snappy');
-  const warnings = warned("parquet", options, parquetOptions);
+  checkOptions("parquet", options, parquetOptions);
   const spec: ParquetSpec =
     fields === undefined ? { kind: "parquet" } : { kind: "parquet", fields: columnSpecs("parquet", fields) };
   return {
     reader: spec,
     writer: { ...spec, ...writtenTypes("parquet", options), ...(compression === "zstd" && { compression }) },
-    ...warnings,
   };
 }

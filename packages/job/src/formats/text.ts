@@ -1,6 +1,6 @@
 /** Formats whose records are strings: lines, words and whole files. */
 
-import { type OptionNames, warned } from "../errors/option-names.js";
+import { checkOptions, type OptionNames } from "../errors/option-names.js";
 import { isOfBuiltIn } from "../values/realms.js";
 import { type CompressionOption, compressionPart } from "./compression.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
@@ -24,10 +24,10 @@ export interface WholeFile {
  * textLines({ encoding: "windows-1252" })
  */
 export function textLines(options: TextOptions & CompressionOption = {}): Reader<string> & Writer {
+  checkOptions("textLines", options, { ...textOptions, compression: [] });
   return {
     reader: { kind: "textLines", ...decodingOf("textLines", options) },
     writer: { kind: "textLines", ...compressionPart("textLines", options) },
-    ...warned("textLines", options, { ...textOptions, compression: [] }),
   };
 }
 
@@ -60,10 +60,10 @@ export function wholeFiles(options?: TextOptions & { readonly as?: "text" }): Re
 export function wholeFiles(options: TextOptions & { readonly as?: string } = {}): Reader<unknown> & Writer {
   const { as = "text" } = Object(options) as typeof options;
   if (as !== "text" && as !== "bytes") throw formatInvalid('wholeFiles: as must be "text" or "bytes"');
+  checkOptions("wholeFiles", options, as === "bytes" ? { as: [] } : { ...textOptions, as: [] });
   return {
     reader: { kind: "wholeFiles", ...(as === "bytes" ? { as } : decodingOf("wholeFiles", options)) },
     writer: { kind: "wholeFiles" },
-    ...warned("wholeFiles", options, as === "bytes" ? { as: [] } : { ...textOptions, as: [] }),
   };
 }
 
@@ -89,11 +89,11 @@ export function words(options: WordsOptions = {}): Reader<string> {
   if (pattern !== undefined && !isOfBuiltIn(pattern, RegExp)) {
     throw formatInvalid("words: pattern must be a regular expression");
   }
-  const warnings = warned("words", options, wordsOptions);
+  checkOptions("words", options, wordsOptions);
   const spec = { kind: "words", ...decodingOf("words", options) } as const;
-  if (pattern === undefined) return { reader: spec, ...warnings };
+  if (pattern === undefined) return { reader: spec };
   const flags = pattern.flags.replaceAll(/[gy]/g, "");
-  return { reader: { ...spec, pattern: { source: pattern.source, flags } }, ...warnings };
+  return { reader: { ...spec, pattern: { source: pattern.source, flags } } };
 }
 
 const wordsOptions: OptionNames<WordsOptions> = { ...textOptions, pattern: ["regex", "regexp"] };

@@ -1,4 +1,4 @@
-import { type OptionNames, warned } from "../errors/option-names.js";
+import { checkOptions, type OptionNames } from "../errors/option-names.js";
 import { type DateOptions, datedFields } from "./date-format.js";
 import type { Reader, Writer, XlsxSpec, XlsxWriterSpec } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
@@ -72,7 +72,8 @@ export function xlsx(
     ...(fields && { columns: fields.map(({ name }) => name) }),
     ...(dates && { dates }),
   };
-  return { reader, writer, ...warned("xlsx", options, xlsxOptions) };
+  checkOptions("xlsx", options, xlsxOptions);
+  return { reader, writer };
 }
 
 function checkValues({ sheet = 1, header = true, skip = 0, nulls = [], maxBytes = 1 }: XlsxOptions): void {

@@ -10,7 +10,7 @@ import {
   isPromiseObject,
   jsonLines,
   mergeOutputOf,
-  type Warned,
+  unreadDateFormat,
   withCode,
 } from "@fanfold/job";
 import { comparedUnits } from "../compared-units.js";
@@ -26,17 +26,21 @@ import { isOrderedWithin } from "../row-order.js";
 import { StepMistake, shown } from "../schema.js";
 import { needsOf } from "../steps/known-steps.js";
 import { mergePhases } from "../steps/merge.js";
+import { warnOfDrawnValues } from "./drawn-values.js";
 import { withExactFields } from "./exact-fields.js";
 import { lateLimitWarnings } from "./late-limits.js";
 import { checkLoad } from "./load-rules.js";
 import { Planned, PlannedValue } from "./planned.js";
-import { InputRows } from "./planned-rows.js";
+import { InputRows, KeyedRows, PlannedRows } from "./planned-rows.js";
 import { type Loop, repeat } from "./repeat.js";
 import { fileSizeOf, sizedOutput } from "./sized-output.js";
+import { refuseSurplusOf } from "./step-arguments.js";
 import { type BuildOptions, StepList } from "./step-list.js";
 import { unusedStepWarnings } from "./unused-steps.js";
 import { withWatchedSteps } from "./watched-steps.js";
-import { checkUpsertFields, WrittenRows } from "./written-rows.js";
+import { checkNamedFields, WrittenRows } from "./written-rows.js";
+
+refuseSurplusOf([PlannedRows, KeyedRows, InputRows, PlannedValue]);
 
 /**
  * Returns the steps of a pipeline for these parameters.
@@ -73,6 +77,12 @@ export function stepsOfPipeline(
     list.at("stack", () => plannedBy(pipeline, inputs, tools)),
   );
   checkLoad(list, outputs);
+  warnOfDrawnValues(list);
+  for (const format of Object.values(pipeline.inputs)) {
+    const isWritten = outputs.some(({ writer }) => writer === Reflect.get(format, "writer"));
+    const problem = isWritten ? undefined : unreadDateFormat(format);
+    if (problem !== undefined) list.refuse(problem);
+  }
   const isUnchanged = scalarsIn(params).every((value, index) => Object.is(value, before[index]));
   const origin = isUnchanged ? originOf(pipeline.plan, params) : undefined;
   list.end();
@@ -95,7 +105,7 @@ export function stepsOfPipeline(
     runsOnce: options.runsOnce === true,
   };
   if (options.isAccepted !== true)
-    warnings.push(...withCode("STEP_UNUSED", unusedStepWarnings(built, [...list.written] as WrittenRows[])));
+    warnings.push(...unusedStepWarnings(built, [...list.written] as WrittenRows[]));
   warnings.push(...withCode("WORK_WASTED", lateLimitWarnings(built)));
   for (const { step, problem } of comparedUnits(built)) list.at(sites[step], () => list.refuse(problem));
   return withWatchedSteps(withExactFields(built, list));
@@ -103,11 +113,10 @@ export function stepsOfPipeline(
 
 /** An input whose reader is guessed has `guesses`. */
 function warningsOfInput(
-  input: Warned & { readonly guesses?: readonly PlanWarning[] },
+  input: { readonly reader: unknown; readonly guesses?: readonly PlanWarning[] },
   source: number,
 ): PlanWarning[] {
-  const guesses = (input.guesses ?? []).map((guess) => ({ ...guess, source }));
-  return [...withCode("OPTION_IGNORED", input.warnings ?? []), ...guesses];
+  return (input.guesses ?? []).map((guess) => ({ ...guess, source }));
 }
 
 /** Returns the values of the parameters, with each Date replaced by its timestamp. */
@@ -156,7 +165,7 @@ function outputsOf(list: StepList, planned: unknown): readonly StepOutput[] {
       return output;
     }
   });
-  for (const output of asked) atWrite(output.name, () => checkUpsertFields(list, output));
+  for (const output of asked) atWrite(output.name, () => checkNamedFields(list, output));
   for (const given of Object.values(planned)) list.written.delete(given);
   const outputs = asked.map((output) => atWrite(output.name, () => sizedOutput(list, output, asked)));
   if (outputs.length === 0) throw list.invalid("plan returns no outputs");

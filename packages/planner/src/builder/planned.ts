@@ -193,12 +193,6 @@ export class PlannedValue extends Planned implements MethodsOf<Value<unknown>> {
     const given = this.function<RowFunction>(f, "map");
     const run = this.list.options.runsOnce ? calledOnce(given) : given;
     const id = this.list.add({ type: "mapped", of: this.step, run, side: this.sides(side, "map") });
-    const { draws, drawn } = this.list.steps[id]!.effects;
-    if (draws === "does" && drawn.length === 0)
-      this.list.warnings.add({
-        code: "NOT_DETERMINISTIC",
-        text: "The map() of a value uses random numbers or the time. It runs in every task that needs the value, so tasks can see different values. Pass a seed or the time as a parameter.",
-      });
     return new PlannedValue(this.list, id);
   }
 }

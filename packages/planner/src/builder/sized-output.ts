@@ -1,5 +1,5 @@
 /** Adds the steps for the second argument of `write`. */
-import { type FileSizes, nearestName, type OptionNames } from "@fanfold/job";
+import { checkOptions, type FileSizes, type OptionNames } from "@fanfold/job";
 import type { StepOutput } from "../pipeline-steps.js";
 import { StepMistake, shown } from "../schema.js";
 import { whole } from "../step-options.js";
@@ -40,23 +40,15 @@ export function fileSizeOf(
   };
 }
 
-/** Earlier releases ignored the argument, so only a size with a misspelled name is refused. */
 function knownOptions(list: StepList, owner: string, given: unknown): readonly [string, unknown][] {
-  if (typeof given !== "object") {
-    list.warnings.add({
-      code: "OPTION_IGNORED",
-      text: `${owner}: ${shown(given)} is not an object of options, and is ignored.`,
-    });
-    return [];
+  try {
+    checkOptions(owner, given, options);
+  } catch (error) {
+    list.refuse((error as Error).message);
   }
-  const entries = Object.entries(given!).filter(([, value]) => value !== undefined);
-  for (const [name, value] of entries.filter(([name]) => !Object.hasOwn(options, name))) {
-    const [problem, meant] = [`${owner}: ${shown(name)} is not an option`, nearestName(name, options)];
-    if (meant !== undefined && /^"?\d/.test(shown(value)))
-      list.refuse(`${problem}; did you mean "${meant}"?`);
-    else list.warnings.add({ code: "OPTION_IGNORED", text: `${problem}, and is ignored.` });
-  }
-  return entries.filter(([name]) => Object.hasOwn(options, name));
+  return Object.entries(given as object).filter(
+    ([name, value]) => value !== undefined && Object.hasOwn(options, name),
+  );
 }
 
 function bytesOf(value: unknown): number {

@@ -1,4 +1,5 @@
 /** Warns about steps that no output depends on. They never run, which is a surprise if they check or save something. */
+import { type Warning, withCode } from "@fanfold/job";
 import type { CallSite } from "../call-site.js";
 import { nameOf, type PipelineSteps } from "../pipeline-steps.js";
 import { StepGraph } from "../step-graph.js";
@@ -11,7 +12,7 @@ const stepsShownMax = 5;
 export function unusedStepWarnings(
   pipeline: PipelineSteps,
   written: readonly WrittenRows[],
-): readonly string[] {
+): readonly Warning[] {
   const needed = new Set(new StepGraph(pipeline).needed);
   const unused = pipeline.steps.flatMap((step, id) => {
     // A loop adds steps of its own, and its later rounds would repeat the warning.
@@ -24,7 +25,14 @@ export function unusedStepWarnings(
   const writes = written.map(
     ({ rows, site }) => `write() after ${originOf(pipeline, rows.step)}${lineOf(site)}`,
   );
-  const all = [...new Set([...unused, ...writes])];
+  // An unused step costs nothing, but a write that is left out loses rows.
+  return withCode(
+    writes.length > 0 ? "STEP_UNUSED" : "WORK_WASTED",
+    textsOf([...new Set([...unused, ...writes])]),
+  );
+}
+
+function textsOf(all: readonly string[]): readonly string[] {
   if (all.length === 0) return [];
   const more = all.length > stepsShownMax ? `, and ${all.length - stepsShownMax} more` : "";
   return [

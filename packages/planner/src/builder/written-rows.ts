@@ -2,9 +2,9 @@ import {
   extensionOf,
   isSink,
   jsonLines,
+  nearestAmong,
   type SinkExtension,
   type WriterSpec,
-  warningsOfPart,
 } from "@fanfold/job";
 import type { CallSite } from "../call-site.js";
 import type { StepOutput } from "../pipeline-steps.js";
@@ -22,8 +22,6 @@ export class WrittenRows {
   readonly site: CallSite | undefined;
 
   constructor(rows: Planned, to: unknown, sizes: unknown) {
-    for (const warning of warningsOfPart(to))
-      rows.list.warnings.add({ code: "OPTION_IGNORED", text: warning });
     this.rows = rows;
     if (to === byCalls) this.to = byCalls;
     else this.to = isSink(to) ? { writer: jsonLines().writer, sink: to } : { writer: writerOf(rows, to) };
@@ -48,23 +46,40 @@ const effects = {
   deleteIf: "nothing is deleted",
 } as const;
 
-/** Checks that an output's rows can have the fields that the options of its upsert name. */
-export function checkUpsertFields(list: StepList, output: StepOutput): void {
-  const { name, of, sink } = output;
+/** Checks that an output's rows can have the fields that its writer declares, and that the options of its upsert name. */
+export function checkNamedFields(list: StepList, output: StepOutput): void {
+  const { name, of, sink, writer } = output;
   const { schema, mayHaveMoreFields, listed } = list.steps[of]!;
   const declared = mayHaveMoreFields ? undefined : schema && [...schema.keys()];
   const fields = declared ?? (listed?.isComplete ? listed.names : undefined);
+  if (fields === undefined) return;
+  const written = ("fields" in writer ? (writer.fields ?? []) : []).map((field) => field.name);
+  const unwritten = fields.filter((field) => !written.includes(field));
+  for (const field of written.filter((each) => !fields.includes(each))) {
+    const meant = nearestAmong(field, unwritten);
+    if (meant !== undefined)
+      list.refuse(
+        `the rows of the output ${name} have no field "${field}", which fields declares; did you mean "${meant}"?`,
+      );
+  }
   const { newer = [], deleteIf } = mergeOptionsOf(output) ?? {};
   const named = [
     ...[newer].flat().map((field) => ["newer", field] as const),
     ["deleteIf", deleteIf] as const,
   ];
   for (const [option, field] of named) {
-    if (field === undefined || fields?.includes(field) !== false) continue;
+    if (field === undefined || fields.includes(field)) continue;
     const problem = `rows of the output ${name} have no field "${field}", which ${option} names`;
     // A job that only inserts is right in the other cases.
     if (option === "deleteIf" && declared !== undefined && sink === undefined) list.refuse(`the ${problem}`);
-    else list.warnings.add({ code: "OPTION_IGNORED", text: `The ${problem}, so ${effects[option]}.` });
+    else
+      list.warnings.add({
+        code:
+          option === "newer" || nearestAmong(field, fields) !== undefined
+            ? "FIELD_MISSING"
+            : "OPTION_IGNORED",
+        text: `The ${problem}, so ${effects[option]}. Correct that option, or leave it out.`,
+      });
   }
 }
 

@@ -10,6 +10,7 @@ import {
 } from "@fanfold/job";
 import { type Planned, PlannedValue } from "../builder/planned.js";
 import { PlannedRows } from "../builder/planned-rows.js";
+import { refuseSurplus } from "../builder/step-arguments.js";
 import type { StepList } from "../builder/step-list.js";
 import { WrittenRows } from "../builder/written-rows.js";
 import { atSite } from "../call-site.js";
@@ -92,6 +93,7 @@ export class ChainPipeline {
 }
 
 function called(list: StepList, handle: Handle, method: string, given: readonly unknown[]): unknown {
+  refuseSurplus(list, method, given);
   if (method === "write" && handle instanceof PlannedValue)
     return new WrittenRows(handle, given[0], undefined);
   const hoisted =

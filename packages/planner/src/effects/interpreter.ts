@@ -205,7 +205,8 @@ export class Interpreter {
       if (node.operator === "typeof") this.#notes?.operate("typeof", argument, []);
       if (node.operator === "!") this.#notes?.test(argument, node.argument);
       if (node.operator === "+") this.#notes?.operate("convert", argument, []);
-      if (["++", "--", "delete"].includes(node.operator)) this.#assign(node.argument, this.#computed, frame);
+      if (["++", "--", "delete"].includes(node.operator))
+        this.#writing(node, frame, () => this.#assign(node.argument, this.#computed, frame));
     } else if (node.type === "VariableDeclarator") this.#assign(node.id, value(node.init), frame);
     else if (node.type === "FunctionDeclaration") this.#assign(node.id!, this.#closure(node, frame), frame);
     else if (node.type === "ForOfStatement" || node.type === "ForInStatement") {
@@ -420,7 +421,11 @@ export class Interpreter {
   #writing<T>(node: AnyNode, { f }: Frame, write: () => T): T {
     const hadState = this.#heap.answers.hasState === "does";
     const [result, { answers }] = [write(), this.#heap];
-    if (!hadState && answers.hasState === "does" && fillsCache(node, f, this.#scopes))
+    if (
+      !hadState &&
+      answers.hasState === "does" &&
+      (fillsCache(node, f, this.#scopes) || this.#scopes.isOnlyLogged(node))
+    )
       answers.hasState = "unknown";
     return result;
   }

@@ -6,6 +6,7 @@ import {
   forEachChild,
   leavesOf,
   nameOf,
+  nodesOf,
 } from "../source/syntax-tree.js";
 import { changedBy } from "./built-ins.js";
 
@@ -24,6 +25,17 @@ export interface Variable {
 }
 
 const blocks = /^(BlockStatement|StaticBlock|SwitchStatement|For\w*Statement)$/;
+
+const called = (node: AnyNode): string => (node.type === "CallExpression" ? calledName(node.callee) : "");
+const isLog = (node: AnyNode): boolean => /^(console|log\d*|counters\d*|stderr)\./.test(called(node));
+
+function onlyLogs(node: AnyNode): boolean {
+  if (node.type === "BlockStatement") return node.body.every(onlyLogs);
+  if (node.type === "IfStatement")
+    return onlyLogs(node.consequent) && (!node.alternate || onlyLogs(node.alternate));
+  if (node.type === "ExpressionStatement") return onlyLogs(node.expression);
+  return isLog(node.type === "LogicalExpression" ? node.right : node);
+}
 
 export class Scopes {
   readonly source: string;
@@ -72,8 +84,6 @@ export class Scopes {
   /** Whether a use of a variable cannot bring a drawn value into rows: it is logged, starts a duration, or picks a literal field. */
   isSideUse(use: AnyNode): boolean {
     const parent = this.#parents.get(use)!;
-    const called = (node: AnyNode): string => (node.type === "CallExpression" ? calledName(node.callee) : "");
-    const isLog = (node: AnyNode): boolean => /^(console|log\d*|counters\d*)\./.test(called(node));
     if (isLog(this.#around(use, (at) => isLog(at) || "params" in at))) return true;
     if (parent.type === "BinaryExpression")
       return parent.operator === "-" && called(parent.left).endsWith(".now");
@@ -89,6 +99,36 @@ export class Scopes {
       (each) =>
         each.type === "Property" && each.value.type === "Literal" && nameOf(each.key, each.computed) === name,
     );
+  }
+
+  /** Whether a node changes an outer variable whose value goes nowhere but into the log, as that of a progress counter. */
+  isOnlyLogged(change: AnyNode): boolean {
+    const changed = (node: AnyNode): (Variable | undefined)[] =>
+      changedBy(node).map((target) => {
+        while (target.type === "MemberExpression") target = target.object;
+        return this.variableOf(target);
+      });
+    const [variable] = changed(change);
+    const definition = variable?.definitions[0];
+    // Any other value may be an object that has a second name.
+    const isFresh =
+      definition?.type === "VariableDeclarator" &&
+      /^(Literal|(Object|Array|New)Expression)$/.test(definition.init?.type ?? "");
+    if (!isFresh) return false;
+    return this.#parents.keys().every((use) => {
+      if (use === definition.id || this.variableOf(use) !== variable) return true;
+      const holder = this.#around(
+        use,
+        (at) => isLog(at) || /(Statement|Declaration)$/.test(at.type) || "params" in at,
+      );
+      const isUpdate = holder.type === "ExpressionStatement" && changed(holder.expression).includes(variable);
+      return (
+        (isUpdate || onlyLogs(holder)) &&
+        nodesOf(holder)
+          .flatMap(changed)
+          .every((each) => each === variable)
+      );
+    });
   }
 
   /** Whether a package declares a variable with the name of this built-in. */

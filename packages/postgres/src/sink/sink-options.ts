@@ -97,7 +97,10 @@ export const optionNames: OptionNames<PostgresSinkOptions> = {
 };
 
 /** @throws `JOB_INVALID` */
-export function checkOptions(options: PostgresSinkOptions): void {
+export function checkValues(options: PostgresSinkOptions): void {
+  for (const name of ["replace", "replaceInherited", "staging"] as const)
+    if (typeof (options[name] ?? false) !== "boolean")
+      throw new FanfoldError("JOB_INVALID", `postgresSink: ${name} must be true or false.`);
   const problem =
     mergeOptionsProblem(options) ?? problemOf(options) ?? batchProblemOf(options) ?? editsProblemOf(options);
   if (problem !== undefined) throw new FanfoldError("JOB_INVALID", `postgresSink: ${problem}`);

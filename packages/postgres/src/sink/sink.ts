@@ -12,6 +12,7 @@
  */
 
 import {
+  checkOptions,
   type LoadingTransaction,
   type MergeCounts,
   mergeModeOf,
@@ -26,7 +27,6 @@ import {
   type TransactionalSink,
   takenWarnings,
   type Warning,
-  warned,
   warnJob,
 } from "@fanfold/job";
 import type { Client } from "pg";
@@ -56,7 +56,7 @@ import { descriptionOf, rowCheckOf } from "./row-check.js";
 import { rowStream } from "./row-stream.js";
 import { checkRun, withPartition } from "./run-options.js";
 import { warningsOf } from "./safeguards.js";
-import { checkOptions, optionNames, type PostgresSinkOptions } from "./sink-options.js";
+import { checkValues, optionNames, type PostgresSinkOptions } from "./sink-options.js";
 import { type SinkSession, StagingTables } from "./staging-tables.js";
 import { TableTurn } from "./table-turn.js";
 import { checkTarget, usesStaging } from "./target-checks.js";
@@ -79,8 +79,8 @@ import { sequenceWarnings } from "./target-warnings.js";
  */
 export function postgresSink(options: PostgresSinkOptions): TransactionalSink<PostgresRow> {
   checkServer("postgresSink", options);
-  const warnings = warned("postgresSink", options, optionNames, oddOptions(options));
-  checkOptions(options);
+  checkOptions("postgresSink", options, optionNames);
+  checkValues(options);
   const sink = new PostgresSink(options);
   const extension: SinkExtension = {
     open: (transaction, loadsFiles) => sink.stateOf(transaction, loadsFiles),
@@ -101,16 +101,7 @@ export function postgresSink(options: PostgresSinkOptions): TransactionalSink<Po
     },
   };
   // A sink that is built from this one with a spread may change its rows or its steps, so it must not inherit the extension.
-  return Object.assign(Object.defineProperty(sink, sinkExtension, { value: extension }), warnings);
-}
-
-function oddOptions(options: PostgresSinkOptions): readonly string[] {
-  const odd = (["replace", "replaceInherited", "staging"] as const)
-    .filter((name) => typeof (options[name] ?? false) !== "boolean")
-    .map((name) => `postgresSink: ${name} is neither true nor false, and is ignored.`);
-  return options.replace === true && options.upsert
-    ? [...odd, "postgresSink: upsert is ignored, because replace deletes all rows first."]
-    : odd;
+  return Object.defineProperty(sink, sinkExtension, { value: extension });
 }
 
 /** Adds the facts that the plan has about the rows. */
@@ -307,7 +298,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     const foreign = table.foreignTables.find(({ rollsBack }) => !rollsBack);
     if (foreign !== undefined)
       warnJob({
-        code: "OUTPUT_INCOMPLETE",
+        code: "SETUP_PROBLEM",
         text: `postgresSink(${table.name}): the foreign table ${foreign.name} uses ${foreign.wrapper}, which may not roll back, so the write is not atomic: after a failure, its rows may be incomplete or repeated; to be sure, write to a local table and copy from there`,
       });
     const { columns } = this.#options;

@@ -1,6 +1,7 @@
 /** Tables and queries as the input of a job. */
 import {
   type ColumnRecord,
+  checkOptions,
   columnSpecs,
   defineSource,
   FanfoldError,
@@ -13,7 +14,6 @@ import {
   type SourceContext,
   shownOption,
   sourceColumns,
-  warned,
   warnJob,
   withCode,
   withPrefix,
@@ -78,7 +78,7 @@ export function postgres<const F extends NestedColumns>(
 ): Source<ColumnRecord<F>>;
 export function postgres<T = Readonly<Record<string, unknown>>>(options: PostgresOptions): Source<T>;
 export function postgres(options: PostgresOptions & { readonly fields?: NestedColumns }): Source<unknown> {
-  const warnings = warned("postgres", options, optionNames);
+  checkOptions("postgres", options, optionNames);
   checkServer("postgres", options);
   const { table, query, splits, fields } = options;
   if ((table === undefined) === (query === undefined))
@@ -101,7 +101,7 @@ export function postgres(options: PostgresOptions & { readonly fields?: NestedCo
   });
   readings.set(source.reader.read!, reading);
   Object.defineProperty(source.reader.read, sourceColumns, { value: declared });
-  return { ...source, reader: { ...source.reader, isPlain: true, isUnordered: true }, ...warnings };
+  return { ...source, reader: { ...source.reader, isPlain: true, isUnordered: true } };
 }
 
 async function splitsOf(
@@ -118,7 +118,7 @@ async function splitsOf(
     const [first, ...others] = unstable === undefined ? splits : [{ by: [] }];
     const warnings = [
       ...withCode("DATA_LEFT_OUT", hidden === undefined ? [] : [hidden]),
-      ...withCode("NOT_DETERMINISTIC", unstable === undefined ? [] : [unstable]),
+      ...withCode("OPTION_IGNORED", unstable === undefined ? [] : [unstable]),
     ];
     return warnings.length === 0 ? splits : [{ ...first!, warnings }, ...others];
   });

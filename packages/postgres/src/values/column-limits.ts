@@ -90,7 +90,7 @@ function checkFloat(
   // The server prints the shortest digits that identify a float, as in 3.0000001e+10, so such a number reads
   // back unchanged.
   if (Number(stored.toPrecision(Math.min(text.replaceAll(/^-|0+$/g, "").length, 100))) === value) return;
-  column.warn?.("rounded", `is of type ${column.type}, and rounds ${text} to ${BigInt(stored)}; ${advice}`);
+  column.warn?.("unsafe", `is of type ${column.type}, and rounds ${text} to ${BigInt(stored)}; ${advice}`);
 }
 
 function checkScale(value: Scalar, text: string, { type, modifier = -1, warn }: LimitedColumn): void {
@@ -169,7 +169,7 @@ function checkLength(_value: Scalar, text: string, { modifier = -1, warn }: Limi
   const length = modifier - headerBytes;
   if (modifier >= 0 && text.length > length && text.endsWith(" ") && [...text].length > length)
     warn?.(
-      "padded",
+      "trimmed",
       `keeps ${length} characters, and drops the spaces after them; trim the text, or use the type text`,
     );
 }

@@ -1,9 +1,11 @@
 import { warnJob } from "@fanfold/job";
 
 const codes = {
-  rounded: "PRECISION_LOST",
+  // A column whose type is coarser than its values is meant to round or cut them.
+  rounded: "DATA_UNUSUAL",
+  time: "DATA_UNUSUAL",
+  trimmed: "DATA_UNUSUAL",
   unsafe: "PRECISION_LOST",
-  time: "PRECISION_LOST",
   zone: "DATE_AMBIGUOUS",
   order: "DATE_AMBIGUOUS",
   number: "DATE_AMBIGUOUS",

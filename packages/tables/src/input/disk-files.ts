@@ -400,7 +400,7 @@ function withoutSize(path: string): FanfoldError {
 
 function leftOut(link: string): string {
   const target = quietly(() => readlinkSync(link)) ?? "a file";
-  return `${link} is a link to ${target}, which does not exist, so it is skipped; restore that file, or delete the link`;
+  return `${link} is a link to ${target}, which does not exist; restore that file, or delete the link`;
 }
 
 function leadsNowhere(path: string): FanfoldError {

@@ -244,7 +244,7 @@ export class FileLoad {
     }
     if (ignored.length > 0)
       warn({
-        code: "FILE_CHANGED",
+        code: "EXTRAS_LEFT_OUT",
         text: withFlags`These files have changed since they were loaded, and are not read again: ${listOf(ignored)}. To read one again, use --reload.`,
       });
     if (moved.length > 0)

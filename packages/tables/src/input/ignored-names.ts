@@ -2,8 +2,12 @@
  * Reports the files and folders that a listing leaves out because their names begin with `.` or `_`. The rule
  * is meant for markers such as `_SUCCESS`, but data has such names too: cameras write `_DSC0002.JPG`.
  */
-import { extname, sep } from "node:path";
+
+import { isInStore } from "@fanfold/stores";
+import { existsSync } from "node:fs";
+import { basename, extname, sep } from "node:path";
 import { isMarker } from "@fanfold/formats";
+import type { Warning } from "@fanfold/job";
 import { inputFilesMax } from "./file-finder.js";
 
 export const streamLogName = "_spark_metadata";
@@ -42,12 +46,36 @@ export class IgnoredNames {
     for (const [path, isFolder] of other.#paths) if (isChosen(path)) this.#paths.set(path, isFolder);
   }
 
-  /** Returns the warning, if any. It leaves out what the job reads anyway, because another input names it. */
-  warning(read: readonly { readonly path: string }[]): string | undefined {
+  /**
+   * Returns the warning, if any. It leaves out what the job reads anyway, because another input names it. A file with the
+   * extension of the data, or a partition, stops the run. Another folder gets advice, and another file nothing.
+   *
+   * @param isLoad whether later runs follow, for which a file may still be written under a hidden name
+   */
+  warning(read: readonly { readonly path: string }[], isLoad = false): Warning | undefined {
     const paths = this.#paths;
-    for (const { path } of paths.size === 0 ? [] : read)
+    const extensions = new Set<string>();
+    for (const { path } of paths.size === 0 ? [] : read) {
+      extensions.add(extname(path).toLowerCase());
       for (const { 0: name, index } of path.matchAll(hiddenName)) paths.delete(path.slice(0, index) + name);
-    const all = [...paths.keys()].sort();
+    }
+    const isFolder = (path: string): boolean =>
+      paths.get(path)! || (!isInStore(path) && existsSync(`${path}${sep}.`));
+    const kinds = Map.groupBy(paths.keys(), (path) => (isFolder(path) ? sep : extname(path).toLowerCase()));
+    const data = [...kinds].flatMap(([kind, all]) => {
+      if (kind === sep) return all.filter((path) => basename(path).includes("="));
+      // The files that are read may be the extras, such as an index beside photos.
+      const isMost = all.filter((path) => basename(path).startsWith("_")).length > read.length;
+      return kind !== "" && (extensions.has(kind) || isMost) ? all : [];
+    });
+    const others = [...kinds].flatMap(([kind, all]) => (read.length === 0 || kind === sep || extensions.has(kind) ? all : []));
+    const text = this.#textOf(data.length > 0 ? data : others);
+    if (text === undefined) return undefined;
+    return { code: data.length > 0 && !isLoad ? "DATA_LEFT_OUT" : "EXTRAS_LEFT_OUT", text };
+  }
+
+  #textOf(unsorted: readonly string[]): string | undefined {
+    const [paths, all] = [this.#paths, unsorted.toSorted()];
     const [first] = all;
     if (first === undefined) return undefined;
     const more = all.length > namesShownMax ? ` and ${all.length - namesShownMax} more` : "";

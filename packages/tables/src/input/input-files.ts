@@ -3,7 +3,7 @@
  *
  * Every machine makes the same list: inputs in the given order, and the files of one input by path in byte order. A file that several
  * inputs or links lead to is read once, at its first position. Inside folders, entries that begin with `.` or `_` are left out, as in
- * Hadoop, so that a job's output with its `_SUCCESS` can be the input of the next job. A warning names those that are not such markers.
+ * Hadoop, so that a job's output with its `_SUCCESS` can be the input of the next job. A warning names those that may hold data.
  */
 
 import { checkIsText, compressionOf } from "@fanfold/formats";
@@ -88,7 +88,7 @@ async function listOnce(
         yield { input, found, paths };
       } catch (error) {
         if (!options.selection?.mayBeEmpty || !isNotFound(error))
-          throw withHint(error, ignored.warning(files));
+          throw withHint(error, ignored.warning([])?.text);
         options.warn?.({ code: "INPUT_EMPTY", text: error.message });
       }
     }
@@ -124,8 +124,8 @@ async function listOnce(
     const mixed = mixedOutputWarning(input, added, found.outputs);
     if (mixed !== undefined) options.warn?.({ code: "INPUT_REPEATED", text: mixed });
   }
-  const unread = ignored.warning(files);
-  if (unread !== undefined) options.warn?.({ code: "DATA_LEFT_OUT", text: unread });
+  const unread = ignored.warning(files, options.selection !== undefined);
+  if (unread !== undefined) options.warn?.(unread);
   return disk.withoutUncounted(files);
 }
 

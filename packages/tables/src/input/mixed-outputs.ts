@@ -14,7 +14,7 @@ export function mixedOutputWarning(
     found ??= output;
     hasPlain ||= output === undefined;
     if (found !== undefined && hasPlain)
-      return `the input ${input} has the output of an earlier job in ${found} beside other files, and both are read; if that is not intended, move the output away, or select the files with a glob`;
+      return `the input ${input} has the output of an earlier job in ${found} beside other files, so rows may be read twice; move the output away, or select the files with a glob`;
   }
   return undefined;
 }

@@ -164,8 +164,9 @@ export class OutputWatch {
     if (count === 0) return [];
     const which = count === 1 ? `${first}, which is` : `${count} files, such as ${lost ?? first}, that are`;
     const text = `${pathOf(folder, manifestName)} lists ${which} missing, so the input lacks those rows`;
-    if (lost !== undefined || !isUpdated) return [{ code: "DATA_LEFT_OUT", text }];
-    // Retention may run before every read, so only advice keeps a strict nightly job from failing for ever.
+    if (lost !== undefined || !isUpdated)
+      return [{ code: "DATA_LEFT_OUT", text: `${text}; restore the files, or write that output again` }];
+    // Retention may run before every read, so only advice keeps a nightly job from failing for ever.
     const advice = "whole partitions were deleted, and the table's next update stops listing them";
     return [{ code: "EXTRAS_LEFT_OUT", text: `${text}: ${advice}` }];
   }

@@ -142,11 +142,11 @@ export async function planSplits(request: SplitRequest): Promise<Split[]> {
     });
   const cut = keepsEmpty
     ? undefined
-    : listed.find(({ path, bytes }) => bytes === 0 && /\.(?:gz|zst)$/i.test(path));
-  if (cut !== undefined && files.length > 0)
+    : listed.find(({ path, bytes }) => bytes === 0 && /\.(?:gz|zst|bz2)$/i.test(path));
+  if (cut !== undefined)
     warn({
-      code: "INPUT_EMPTY",
-      text: `${inputName(cut.path)} has no bytes, and gives no rows. A compressed file is never that short, so it may be truncated.`,
+      code: request.reader.skipsBadFiles ? "INPUT_EMPTY" : "DATA_LEFT_OUT",
+      text: `${inputName(cut.path)} has no bytes, and gives no rows. A compressed file is never that short, so it is truncated. Restore it, or delete it.`,
     });
   if (reader.kind === "parquet") await checkManagedTables(files, inputs, warn);
   if (isArchived || acceptsAll) return await splitsOfFiles(files, request);

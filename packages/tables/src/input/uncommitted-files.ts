@@ -34,12 +34,12 @@ const reports: Readonly<Record<Finding, readonly [WarningCode, (program: string,
     earlier: [
       "INPUT_REPEATED",
       (program, files) =>
-        `files that are older than the log of ${program} are read, and repeat rows if a failed write has left them: ${files}; if the log has only dropped old entries, ignore this warning`,
+        `files that are older than the log of ${program} may repeat rows: ${files}; delete them if a failed write has left them. They are right if the log has only dropped old entries`,
     ],
     rewritten: [
       "INPUT_REPEATED",
       (program, files) =>
-        `files have replaced those that ${program} has committed in their folder. They are read, and repeat rows if a failed write has left them: ${files}; if a job has rewritten that folder, ignore this warning`,
+        `files have replaced those that ${program} has committed in their folder. They may repeat rows: ${files}; delete them if a failed write has left them. They are right if a job has rewritten that folder`,
     ],
     expired: [
       "EXTRAS_LEFT_OUT",
@@ -91,7 +91,7 @@ export class CommittedFiles {
     for (const [index, result] of results.entries()) {
       const { program, folder } = folders[index]!;
       if (!(result instanceof Map)) {
-        const text = `${program} has written ${folder}, but its record of commits cannot be read (${(result as Error).message}), so all files are read, and rows may be repeated`;
+        const text = `${program} has written ${folder}, but its record of commits cannot be read (${(result as Error).message}), so its files may repeat rows; repair that record, or name the files that count as inputs`;
         unread ??= { code: "INPUT_REPEATED", text };
         continue;
       }

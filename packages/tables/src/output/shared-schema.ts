@@ -67,11 +67,14 @@ export async function withSharedSchemas(
     if ([...notes.values()].flat().every(({ records }) => records === 0)) continue;
     const shared = sharedSchema(output, [...notes.keys()], request.warn);
     if (shared === undefined) continue;
-    const warn = (reason: string): void =>
-      request.warn?.({ code: "SCHEMAS_DIFFER", text: differing(output, reason) });
     let result: Awaited<ReturnType<typeof rewrittenTo>> | undefined;
-    for (const schema of await schemasToTry(request, output, shared))
+    const schemas = await schemasToTry(request, output, shared);
+    for (const schema of schemas) {
+      // Values may outgrow the types of a stored table. The job's own files then still agree.
+      const code = schema === schemas.at(-1) ? "SCHEMAS_DIFFER" : "OUTPUT_FORM";
+      const warn = (reason: string): void => request.warn?.({ code, text: differing(output, reason) });
       if (result?.isWhole !== true) result = await rewrittenTo(schema, notes, staged, warn);
+    }
     for (const [before, after] of result!.files) rewritten.set(before, after);
   }
   if (rewritten.size === 0) return request;

@@ -1,9 +1,9 @@
 /** Puts the fields that the user has declared in place of the guessed ones. */
 
 import { ColumnNames } from "@fanfold/formats";
-import { FanfoldError, type GuessOptions, nearestName, optionsFor } from "@fanfold/job";
+import { FanfoldError, type GuessOptions, nearestAmong, optionsFor } from "@fanfold/job";
 import { type Note, warning } from "./notes.js";
-import { type FieldGuess, type Findings, isTimeType } from "./survey.js";
+import { type FieldGuess, type Findings, isTimeType, noValueNote } from "./survey.js";
 
 /** @throws `JOB_INVALID` for a required field that the input lacks */
 export function withGivenFields<F extends Findings>(found: F, given: GuessOptions): F {
@@ -15,11 +15,36 @@ export function withGivenFields<F extends Findings>(found: F, given: GuessOption
   for (const [name, declared] of Object.entries(given.fields ?? {})) {
     const index = columns.indexOf(name);
     const field = declaredField(name, declared, fields[index], given);
-    if (index < 0 && !field.type.endsWith("?") && !Object.hasOwn(Object(declared), "path"))
-      throw absent(name, names);
+    const others = names.filter((other) => !Object.hasOwn(given.fields!, other));
+    const mayBeLate = field.type.endsWith("?") && nearestAmong(name, others) === undefined;
+    if (index < 0 && !mayBeLate && !Object.hasOwn(Object(declared), "path"))
+      throw absent(
+        name,
+        names,
+        field.type.endsWith("?")
+          ? "If both exist, declare both."
+          : 'If only later rows have it, end its type with "?".',
+      );
     fields[index < 0 ? fields.length : index] = field;
   }
+  checkDateFormat(fields, given);
   return { ...found, fields, notes };
+}
+
+/** A pattern that reads no column would leave the dates as texts. A column without values may get dates later. */
+function checkDateFormat(fields: readonly FieldGuess[], { dateFormat }: GuessOptions): void {
+  if (dateFormat === undefined) return;
+  const mayUse = ({ type, note, parts = [] }: FieldGuess): boolean =>
+    isTimeType(type) || note?.includes(noValueNote) === true || parts.some(mayUse);
+  const names = fields.map(({ name }) => name);
+  const named = typeof dateFormat === "string" ? [] : Object.keys(dateFormat);
+  const unknown = named.find((name) => new ColumnNames(names).indexOf(name) < 0);
+  if (unknown !== undefined) throw absent(unknown, names, "It is named in dateFormat.");
+  if (!fields.some(mayUse))
+    throw new FanfoldError(
+      "JOB_INVALID",
+      `guess: no column has dates in the dateFormat ${JSON.stringify(dateFormat)}. To see the cell that does not fit, declare its column, as in fields: { day: "date" }.`,
+    );
 }
 
 function declaredField(
@@ -39,13 +64,13 @@ function declaredField(
   return { name, type, declared, ...(isTimeType(type) && dateFormat !== undefined && { dateFormat }) };
 }
 
-function absent(name: string, names: readonly string[]): FanfoldError {
-  const meant = nearestName(name, Object.fromEntries(names.map((each) => [each, []])));
+function absent(name: string, names: readonly string[], hint: string): FanfoldError {
+  const meant = nearestAmong(name, names);
   const advice =
     meant === undefined ? `it has ${new ColumnNames(names)}.` : `did you mean ${JSON.stringify(meant)}?`;
   return new FanfoldError(
     "JOB_INVALID",
-    `guess: the input has no field ${JSON.stringify(name)}; ${advice} If only later rows have it, end its type with "?".`,
+    `guess: the input has no field ${JSON.stringify(name)}; ${advice} ${hint}`,
   );
 }
 

@@ -8,7 +8,6 @@ import {
   type ReaderSpec,
   visibleText,
   type Warning,
-  withCode,
   withGuessCalls,
   withoutQuery,
 } from "@fanfold/job";
@@ -36,7 +35,7 @@ export interface SkipLimits {
 export async function guessReader(
   inputs: readonly string[],
   { skipBadRecords, skipBadFiles }: SkipLimits,
-  { guess: given, warnings: ofOptions = [] }: Guess = { guess: {} },
+  { guess: given }: Guess = { guess: {} },
   held?: InputRange,
 ): Promise<GuessedReader> {
   const options = { given, held, refusesMixed: true, skipsBadFiles: Boolean(skipBadFiles) };
@@ -55,7 +54,7 @@ export async function guessReader(
   const ofInput = survey.notes.flatMap((note): Warning | [] => {
     if (typeof note !== "string") return note.isRepeated ? [] : note;
     // Without an extension, a table with a malformed row looks like lines of text.
-    return held !== undefined && survey.format === "textLines" ? warning("FORMAT_AMBIGUOUS", note) : [];
+    return held !== undefined && survey.format === "textLines" ? warning("DOCUMENT_NOT_ROWS", note) : [];
   });
   const ofFields = survey.fields.flatMap((field) =>
     warningsOf(field).map((each) => ({ ...each, field: field.name })),
@@ -69,7 +68,7 @@ export async function guessReader(
       ...openReader(survey, given),
       ...(survey.omitsDocs && { omitsDocs: true }),
     },
-    guesses: [...withCode("OPTION_IGNORED", ofOptions), ...warnings],
+    guesses: warnings,
   };
 }
 

@@ -204,7 +204,10 @@ async function surveyText(files: readonly InputRange[], given: GuessOptions): Pr
           `XML and HTML are read as lines of text, not as rows. To parse XML, ${xmlRecipe}. If lines are meant, use ${guessCall({ format: "textLines" })}`,
         )
       : jsonStart.test(start)
-        ? warning("FORMAT_AMBIGUOUS", text)
+        ? warning(
+            "FORMAT_AMBIGUOUS",
+            `The text begins like JSON, but is malformed: ${error.message}. Repair it, or use ${guessCall({ format: "textLines" })} if lines are meant`,
+          )
         : text;
     return { ...asLines, notes: [note] };
   }

@@ -244,7 +244,7 @@ describe("a replacement", () => {
     await put(prepared, empty("d=2/e=1/other"));
     expect(atOnce(replacementWarnings(out, prepared))).toEqual([
       {
-        code: "STORED_ROWS_LOST",
+        code: "COMMIT_REPORT",
         text: expect.stringContaining("are deleted: d=1/, d=2/e=2/, d=3/. To keep"),
       },
       { code: "OUTPUT_FORM", text: expect.stringContaining("(w, x, y and 1 more)") },

@@ -173,7 +173,7 @@ describe("replacing partitions warns", () => {
     const [out, outputNames] = [outInStore(), ["a"]];
     const expected = [
       {
-        code: "OUTPUT_INCOMPLETE",
+        code: "COMMIT_REPORT",
         text: `this run has no rows for the output of a/part-0.csv in ${out}, so its earlier rows are kept`,
       },
     ];
@@ -289,7 +289,7 @@ describe.each(places)("an update %s", (_, newOut) => {
     const job = await nightlyJob(out, [], { ...replacing, warn }, csv());
     for (const phase of [preparePublication, commitPublication]) {
       await phase(job);
-      expect(warnings.splice(0)).toEqual([expect.stringContaining("OUTPUT_INCOMPLETE")]);
+      expect(warnings.splice(0)).toEqual([expect.stringContaining("COMMIT_REPORT")]);
     }
   });
 

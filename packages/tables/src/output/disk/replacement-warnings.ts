@@ -19,7 +19,7 @@ export function* replacementWarnings(out: string, prepared: string): Steps<Warni
   const added = yield* addedEntries(out);
   const kept = `${out} holds files that Fanfold did not write (${listOf(added, added.length)}). They are kept, and a job that reads this folder reads them too, unless their names begin with _ or a dot`;
   return [
-    ...withCode("STORED_ROWS_LOST", dropped.warnings(out)),
+    ...withCode("COMMIT_REPORT", dropped.warnings(out)),
     ...withCode("OUTPUT_FORM", added.length === 0 ? [] : [kept]),
   ];
 }

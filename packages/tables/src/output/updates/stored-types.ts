@@ -124,6 +124,6 @@ function checkSameTypes(
       throw new FanfoldError("OUTPUT_EXISTS", `${text}. Nothing was changed.`, {
         details: { path: out, published: "" },
       });
-    warn?.({ code: "SCHEMAS_DIFFER", text });
+    warn?.({ code: areAlike(earlier, type.kind) ? "OUTPUT_FORM" : "SCHEMAS_DIFFER", text });
   }
 }

@@ -322,7 +322,7 @@ export class TableChange {
     }
     if (this.#request.mode === "replace-partitions" && stale !== undefined)
       this.warnings.push({
-        code: "OUTPUT_INCOMPLETE",
+        code: "COMMIT_REPORT",
         text: `this run has no rows for the output of ${stale} in ${this.#site.out}, so its earlier rows are kept`,
       });
   }

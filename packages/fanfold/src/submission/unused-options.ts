@@ -1,25 +1,18 @@
 import {
   type AnyJob,
+  FanfoldError,
   type Reader,
   type TextDecoding,
-  type Warned,
+  unreadDateFormat,
   type Writer,
-  warningsOfPart,
 } from "@fanfold/job";
 
-/** Collects the warnings of the job's readers, writers, sinks and other parts. */
-export function warningsOf(job: AnyJob): readonly string[] {
-  const { input, output, outputs = {}, sinks = {}, partitioner } = job;
-  const ranges = typeof partitioner === "object" ? [partitioner] : [];
+/** Returns advice on the options that apply only to reading, or only to writing. @throws `JOB_INVALID` */
+export function unusedOptionsOf({ input, output, outputs = {} }: AnyJob): readonly string[] {
   const written = [output, ...Object.values(outputs)];
-  const parts: readonly (Warned | undefined)[] = [
-    input,
-    ...written,
-    ...ranges,
-    job.reduce as Warned | undefined,
-    ...(Object.values(sinks) as Warned[]),
-  ];
-  return [...parts.flatMap(warningsOfPart), ...written.flatMap(unusedEncoding)];
+  const problem = written.some((each) => Object.is(each, input)) ? undefined : unreadDateFormat(input);
+  if (problem !== undefined) throw new FanfoldError("JOB_INVALID", `${problem}.`);
+  return written.flatMap(unusedEncoding);
 }
 
 /** Warns if a format that is used for writing has an encoding, which applies only to reading. */
