@@ -26,6 +26,7 @@ async function failedJob(first: string, top = "") {
     out: project.at("out"),
     reducers: 1,
     maxAttempts: 1,
+    ignoreWarnings: ["NOT_DETERMINISTIC"],
   });
   await expect(run.result()).rejects.toMatchObject({ code: "USER_CODE_FAILED" });
   project.edit("job.ts", "word.a.b", "word");
@@ -58,7 +59,7 @@ it.each([
   const { project, resume } = await failedJob('words.map((word) => kept && word + "-old")', top);
   project.edit("job.ts", "-old", "-new");
   await expect(resume()).rejects.toThrow(/may have changed.*--from "words"/);
-  expect(await resume({ ignoreWarnings: ["RESULT_STALE"] })).toEqual(["x-old", ""]);
+  expect(await resume({ ignoreWarnings: ["NOT_DETERMINISTIC", "RESULT_STALE"] })).toEqual(["x-old", ""]);
 });
 
 it("repeats no call of an async step, whatever has changed before it", async () => {
@@ -74,6 +75,7 @@ it("repeats no call of an async step, whatever has changed before it", async () 
   await expect(resume()).rejects.toMatchObject({ code: "PLAN_DIFFERS" });
   project.edit("job.ts", ".filter(Boolean)", "");
   project.edit("job.ts", "+ word))", "+ String(word)))");
-  expect(await resume()).toEqual(["/x-old 1", expect.stringMatching(/"words", "ask".*async calls/)]);
+  await expect(resume()).rejects.toThrow(/"words", "ask".*async calls/);
+  expect(await resume({ ignoreWarnings: ["RESULT_STALE"] })).toEqual(["/x-old 1", ""]);
   expect(calls).toBe(1);
 });

@@ -278,7 +278,7 @@ describe.skipIf(!hasPostgres)("a merge into PostgreSQL", () => {
     [{ sync: true, newer: "v" }, "cannot be used with sync"],
     [{ sync: true, replace: true }, "cannot be used with replace"],
     [{ sync: true, within: "visits" }, "no value in the column visits"],
-    [{ sync: true, dryRun: true } as Options, "would delete regardless"],
+    [{ sync: true, dryRun: true } as Options, '"dryRun" is not an option'],
     [{ update: "v" }, "an update of t needs a unique index"],
   ])("refuses %o", async (options, text) => {
     await createUsers();

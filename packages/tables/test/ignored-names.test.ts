@@ -106,9 +106,9 @@ describe.each([
   test("the job's own output and names that are not chosen cause no warning", async () => {
     const options = {
       excludes: [`${root}/site/_static`],
-      isChosen: (path: string) => !/\.old|\.html$/.test(path),
+      isChosen: (path: string) => !/\.old|draft|__main__/.test(path),
     };
-    expect((await listed(root, ["site"], options)).warnings).toEqual(naming("site/_notes.txt is"));
+    expect((await listed(root, ["site"], options)).warnings).toEqual([]);
   });
 });
 

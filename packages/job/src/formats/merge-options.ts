@@ -59,25 +59,10 @@ export function mergeOptionsProblem(options: Given): string | undefined {
   if (maxDeleted !== undefined && !(typeof maxDeleted === "number" && maxDeleted >= 0 && maxDeleted <= 1))
     return "maxDeleted must be a share of the table, from 0 to 1";
   if (typeof (options.keepIfSkipped ?? false) !== "boolean") return "keepIfSkipped must be true or false";
-  const limit = foreignLimitOf(options);
-  if (limit !== undefined)
-    return `"${limit}" is not an option, so sync would delete regardless of it. Remove it. within: "day" limits a sync to the days that the job has rows for, and maxDeleted: 0 fails it if it would delete`;
   const groups = [within].flat();
   if (within !== undefined && (groups.length === 0 || groups.some((name) => typeof name !== "string")))
     return 'within must name the columns of a group, as in within: "doc"';
   return undefined;
-}
-
-/** The names by which other programs limit or prevent a deletion, without case and separators. */
-const foreignLimit =
-  /where|filter|condition|predicate|notmatched|^(?:dry(?:run)?|preview|simulate|scope|only|partition(?:s|overwritemode)?|(?:no|soft|skip)deletes?|keep(?:missing|unmatched))$/;
-const foreignPermission = /^(?:(?:allow)?deletes?|delete(?:missing|unmatched)|prune)$/;
-
-function foreignLimitOf(options: Given): string | undefined {
-  return Object.entries(options).find(([name, value]) => {
-    const plain = name.toLowerCase().replaceAll(/[_-]/g, "");
-    return value === false ? foreignPermission.test(plain) : Boolean(value) && foreignLimit.test(plain);
-  })?.[0];
 }
 
 /** Returns why a sync may not delete so many of a table's rows, if it may not. */
