@@ -1,15 +1,7 @@
 /** Arguments that cannot be honoured are refused, and their healthy look-alikes are not. */
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import {
-  type AnyRow,
-  count,
-  csv,
-  from,
-  guess,
-  parquet,
-  type Rows,
-} from "../../packages/fanfold/dist/index.js";
+import { count, csv, from, guess, parquet, type Rows } from "../../packages/fanfold/dist/index.js";
 import { folderOf } from "../formats/guessed-files.js";
 
 const table = (): string => join(folderOf({ "a.csv": "shop,day,price\nUlm,21.03.2026,5\n" }), "a.csv");
@@ -18,7 +10,7 @@ it.each<[string, readonly unknown[]]>([
   ["describe", ["price"]],
   ["rename", [{ shop: "town" }, { price: "cost" }]],
   ["groupBy", ["shop", { n: count() }, undefined, { m: count() }]],
-  ["orderBy", [(row: AnyRow) => row["price"], undefined, "desc"]],
+  ["orderBy", [(row: { price: number }) => row.price, undefined, "desc"]],
 ])("%s() refuses a surplus argument", async (method, given) => {
   const rows = from(table());
   await expect((Reflect.get(rows, method).apply(rows, given) as Rows<unknown>).toArray()).rejects.toThrow(
@@ -40,7 +32,8 @@ it("a dateFormat must have a field to act on", async () => {
 });
 
 it("an optional field may be absent, but not misspelled", async () => {
-  const read = (name: string) => from(table(), guess({ fields: { [name]: "number?" } })).count({ ignoreWarnings: ["COLUMN_MISSING"] });
+  const read = (name: string) =>
+    from(table(), guess({ fields: { [name]: "number?" } })).count({ ignoreWarnings: ["COLUMN_MISSING"] });
   const write = (name: string) =>
     from(table())
       .select("shop", "price")

@@ -30,7 +30,9 @@ it("refuses to run the stages of a plan that was made from other steps", () => {
 });
 
 it.each([0, "utf8", { delimiter: ";" }, { file: "a.csv" }])("write refuses %j", (given) => {
-  expect(() => warningsOf((rows) => ({ a: rows.write(csv(), given as never) }))).toThrow(/is not an (object of )?option/);
+  expect(() => warningsOf((rows) => ({ a: rows.write(csv(), given as never) }))).toThrow(
+    /is not an (object of )?option/,
+  );
 });
 
 it.each<[RegExp, Plan<Row>]>([

@@ -3,7 +3,6 @@
  * is meant for markers such as `_SUCCESS`, but data has such names too: cameras write `_DSC0002.JPG`.
  */
 
-import { isInStore } from "@fanfold/stores";
 import { existsSync } from "node:fs";
 import { basename, extname, sep } from "node:path";
 import { isMarker } from "@fanfold/formats";
@@ -59,8 +58,8 @@ export class IgnoredNames {
       extensions.add(extname(path).toLowerCase());
       for (const { 0: name, index } of path.matchAll(hiddenName)) paths.delete(path.slice(0, index) + name);
     }
-    const isFolder = (path: string): boolean =>
-      paths.get(path)! || (!isInStore(path) && existsSync(`${path}${sep}.`));
+    // The walk of a disk notes hidden names without looking at their entries.
+    const isFolder = (path: string): boolean => paths.get(path)! || existsSync(`${path}${sep}.`);
     const kinds = Map.groupBy(paths.keys(), (path) => (isFolder(path) ? sep : extname(path).toLowerCase()));
     const data = [...kinds].flatMap(([kind, all]) => {
       if (kind === sep) return all.filter((path) => basename(path).includes("="));
@@ -68,7 +67,9 @@ export class IgnoredNames {
       const isMost = all.filter((path) => basename(path).startsWith("_")).length > read.length;
       return kind !== "" && (extensions.has(kind) || isMost) ? all : [];
     });
-    const others = [...kinds].flatMap(([kind, all]) => (read.length === 0 || kind === sep || extensions.has(kind) ? all : []));
+    const others = [...kinds].flatMap(([kind, all]) =>
+      read.length === 0 || kind === sep || extensions.has(kind) ? all : [],
+    );
     const text = this.#textOf(data.length > 0 ? data : others);
     if (text === undefined) return undefined;
     return { code: data.length > 0 && !isLoad ? "DATA_LEFT_OUT" : "EXTRAS_LEFT_OUT", text };

@@ -76,7 +76,9 @@ describe.each(places)("the files of an output %s", (_, newOut) => {
       return (await storedTable({ out, jobId: "next" }, "part", { kind: "parquet" }))?.types.get("n")?.kind;
     };
     expect([await typeOfAdded(2), await typeOfAdded(2.5)]).toEqual(["bigint", "number"]);
-    expect(warnings.filter((text) => text.startsWith(differ.replace("SCHEMAS_DIFFER", "OUTPUT_FORM")))).toHaveLength(1);
+    expect(
+      warnings.filter((text) => text.startsWith(differ.replace("SCHEMAS_DIFFER", "OUTPUT_FORM"))),
+    ).toHaveLength(1);
   });
 });
 
