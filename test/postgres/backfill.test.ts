@@ -75,7 +75,7 @@ describe.skipIf(!hasPostgres)("a pipelined chain and PostgreSQL", () => {
     expect([await ask(written), proxy.refusalsLeft]).toEqual(["2", 0]);
   });
 
-  it("writes a named column that the toJSON() of a row hides", async () => {
+  it("writes a column that the toJSON() of a row hides only if select names it", async () => {
     await fill(1);
     class Secret {
       [column: string]: unknown;
@@ -85,7 +85,9 @@ describe.skipIf(!hasPostgres)("a pipelined chain and PostgreSQL", () => {
         return { id: this.id };
       }
     }
-    await from<Row>([new Secret()]).save(sink({ update: "id", columns: ["id", "v"] }), quiet);
+    const [rows, table] = [from<Row>([new Secret()]), sink({ update: "id", columns: ["id", "v"] })];
+    await expect(rows.save(table, quiet)).rejects.toThrow("name it in select()");
+    await rows.select("id", "v").save(table, quiet);
     expect(await ask(written)).toBe("1");
   });
 

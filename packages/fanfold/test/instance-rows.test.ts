@@ -17,6 +17,7 @@ import {
   type SaveOptions,
   sum,
 } from "fanfold";
+import mongoose from "mongoose";
 import { DataTypes, Model, Sequelize } from "sequelize";
 import { afterAll, describe, expect, it, vi } from "vitest";
 
@@ -98,12 +99,29 @@ describe.each<[string, AnyRow]>([
   ["private fields", new Closed()],
   ["a model", Sailor.build({ ...ida, pin: "secret" })],
 ])("a row with %s", (_, row) => {
-  it.each(steps)("keeps its getters and toJSON() after %s", async (_step, step, expected) => {
-    const rows = step(from([row])).filter(({ pin }) => pin === "secret");
+  it.each(steps)("is plain after %s", async (name, step, expected) => {
+    const rows = step(from([row]).filter(({ pin }) => pin === "secret"));
     for (const options of [{}, { skipBadRecords: 1 }]) {
       expect(await saved(rows, ".jsonl", options)).toEqual([expected]);
-      expect(JSON.parse(JSON.stringify(await rows.toArray(options)))).toEqual([expected]);
+      if (name === "no step") continue;
+      deepStrictEqual(await rows.toArray(options), [expected]);
+      await expect(rows.filter(({ pin }) => pin === "secret").toArray(options)).rejects.toThrow('"pin"');
     }
+  });
+
+  it("stops a step that names its hidden field, unless an earlier one has kept it", async () => {
+    const rows = from([row]);
+    for (const named of [
+      rows.orderBy("pin"),
+      rows.drop("pin"),
+      rows.rename({ pin: "code" }),
+      rows.distinctOn("pin"),
+      rows.limit(1).select("pin"),
+      rows.limit(1).groupBy("pin", { ids: sum("id") }),
+    ])
+      await expect(named.toArray()).rejects.toThrow('"pin" is a getter or a hidden field');
+    for (const kept of [rows.withFields({ pin: ({ pin }) => pin }), rows.select("id", "name", "pin")])
+      expect(await saved((kept as Rows<AnyRow>).orderBy("pin"))).toEqual([{ ...ida, pin: "secret" }]);
   });
 
   it("is saved alike in all formats, and as a field", async () => {
@@ -122,12 +140,51 @@ describe.each<[string, AnyRow]>([
     ).toEqual([ida]);
   });
 
-  it("gives a hidden field to a declared column, with a warning", async () => {
-    const [path, onWarning] = [fresh(".csv"), vi.fn()];
-    await from([row]).save(path, csv({ columns: ["id", "pin"] }), { onWarning });
-    expect(readFileSync(path, "utf8")).toContain("7,secret");
-    expect(onWarning).toHaveBeenCalledWith(expect.stringContaining("toJSON()"));
+  it("stops a writer that declares its hidden field", async () => {
+    const writer = csv({ columns: ["id", "pin"] });
+    for (const rows of [from([row]), from([row]).limit(1)])
+      await expect(rows.save(fresh(".csv"), writer)).rejects.toThrow('"pin"');
   });
+});
+
+it("stores a document of Mongoose, and saves later edits, also of a path that was not set", async () => {
+  const schema = new mongoose.Schema(
+    { town: String, cards: [{ _id: false, n: Number }] },
+    { autoCreate: false, autoIndex: false },
+  );
+  const [Guest, _id] = [mongoose.model("guest", schema), "ab".repeat(12)];
+  const rows = from<AnyRow>([new Guest({ _id, cards: [{ n: 1 }] })])
+    .limit(1)
+    .map((row) => {
+      row["town"] ??= "Ulm";
+      row["cards"].push({ n: 2 });
+      return row;
+    });
+  expect(await saved(rows)).toEqual([{ _id, town: "Ulm", cards: [{ n: 1 }, { n: 2 }] }]);
+});
+
+it("takes the own fields of an instance without toJSON(), and stops at its getter", async () => {
+  class Point {
+    x = 2;
+  }
+  class Square extends Point {
+    get area() {
+      return this.x ** 2;
+    }
+  }
+  deepStrictEqual(await from([new Point(), new Square()]).orderBy("x").toArray(), [{ x: 2 }, { x: 2 }]);
+  const nested = from([{ shape: new Square() }]).limit(1);
+  await expect(nested.map(({ shape }) => shape.area).toArray()).rejects.toThrow('"area"');
+});
+
+it("does not merge rows that differ only in lost private fields", async () => {
+  class Fare {
+    #cents = Math.random();
+    get cents() {
+      return this.#cents;
+    }
+  }
+  await expect(from([new Fare(), new Fare()]).distinct().toArray()).rejects.toThrow("private fields");
 });
 
 it("stores a model with its associations", async () => {
@@ -156,7 +213,7 @@ it.each([
   }
 });
 
-it("keys a cached call by the own fields, unless the function may read more", async () => {
+it("keys a cached call by the own fields", async () => {
   const shape = (factor: number): AnyRow =>
     new (class {
       size = 2;
@@ -172,7 +229,6 @@ it("keys a cached call by the own fields, unless the function may read more", as
       .toArray({ cacheDir });
   for (const row of [{ size: 2 }, shape(3)]) await run([row], "size", ({ size }) => call(size));
   expect(call).toHaveBeenCalledOnce();
-  expect(await run([shape(3), shape(4)], "area", ({ area }) => area)).toEqual([6, 8]);
 });
 
 it("keeps a computed field that is named toJSON", async () => {
@@ -190,7 +246,7 @@ it("gives rows that are strictly equal to plain ones, and that still hide their 
   const rows = await from([new Open()])
     .withFields({ n: () => 2 })
     .toArray();
-  deepStrictEqual(rows, [{ ...ida, pin: "secret", n: 2 }]);
+  deepStrictEqual(rows, [{ ...ida, n: 2 }]);
   expect(
     await saved(
       from(rows)
@@ -198,15 +254,6 @@ it("gives rows that are strictly equal to plain ones, and that still hide their 
         .orderBy("id"),
     ),
   ).toEqual([{ ...ida, n: 3 }]);
-});
-
-it.each([false, true])("saves the changes to a model's dataValues; stored: %s", async (isStored) => {
-  const rows = from([Sailor.build({ ...ida, pin: "secret" })]).withFields({ n: () => 1 });
-  const edited = (isStored ? rows.limit(1) : rows).filter(({ dataValues }) => {
-    Object.assign(dataValues, { rank: 3, pin: "new" });
-    return delete dataValues.name;
-  });
-  expect(await saved(edited)).toEqual([{ id: 7, n: 1, rank: 3 }]);
 });
 
 describe("a toJSON() that formats", () => {
@@ -220,18 +267,17 @@ describe("a toJSON() that formats", () => {
   }
   const berths = from([new Berth()]);
 
-  it("shows a masked field only with its mask", async () => {
-    expect(await saved(berths.withFields({ gateCode: () => "x" }).drop("metres", "owner"))).toEqual([
-      { gate_code: "x", gateCode: "x" },
-    ]);
+  it("holds for select and for later edits", async () => {
+    expect(await saved(berths.select("owner"))).toEqual([{ owner: { name: "Ida" } }]);
+    const edited = berths.limit(1).map((row) => Object.assign(row, { owner: { ...row.owner, name: "Bo" } }));
+    expect(await saved(edited)).toEqual([{ gate_code: "4711", metres: "9.5 m", owner: { name: "Bo" } }]);
   });
 
-  it("names the hidden part that withFields has copied", async () => {
+  it("stops a withFields that copies a hidden part, and no other", async () => {
     const copied = berths.withFields({ owner: ({ owner }) => ({ ...owner, name: "Bo" }) });
-    expect((await copied.save(fresh(".jsonl"), { onWarning() {} })).warnings).toEqual([
-      expect.stringContaining('"owner.pin"'),
-    ]);
-    expect(await saved(copied.drop("owner"))).toHaveLength(1);
+    await expect(copied.toArray()).rejects.toThrow('replaces the field "owner"');
+    const own = berths.withFields({ owner: () => ({ name: "Bo" }), metres: ({ metres }) => metres });
+    expect(await saved(own)).toEqual([{ gate_code: "4711", metres: 9.5, owner: { name: "Bo" } }]);
   });
 
   it.each([
@@ -281,12 +327,12 @@ it("warns if private state shows only in a toString()", async () => {
   const rows = from([1, 2].map(() => ({ ticket: new Ticket() })));
   for (const chain of [rows.split({ some: 0.5 }).some, rows.groupBy([], { n: countDistinct("ticket") })]) {
     const onWarning = vi.fn();
-    await chain.toArray({ onWarning });
+    await chain.toArray({ onWarning, failOnWarnings: false });
     expect(onWarning).toHaveBeenCalledWith(expect.stringContaining("instance of Ticket"));
   }
 });
 
-it("keeps the edits of a model with associations in their branch, or names the field", async () => {
+it("keeps the edits of a model with associations in their branch", async () => {
   const include = Boat.hasMany(Sailor, { as: "guests" });
   const boats = () => from<AnyRow>([Boat.build({ id: 1, knots: 9, guests: [ida] }, { include })]).drop("id");
   const edit = (rows: Rows<AnyRow>) =>
@@ -301,22 +347,6 @@ it("keeps the edits of a model with associations in their branch, or names the f
       { knots: 9, guests: [ida] },
     ]),
   );
-  const { warnings } = await edit(both)
-    .union(edit(both))
-    .save(fresh(".jsonl"), { onWarning() {} });
-  expect(warnings).toEqual([expect.stringContaining('"guests"')]);
-  expect(await saved(boats().limit(1).drop("guests"))).toEqual([{ knots: 9 }]);
-});
-
-it("applies an edit to a nested field that toJSON() spells differently", async () => {
-  class Locker {
-    lock: AnyRow = { pinCode: 1, keyNumber: 2 };
-    toJSON() {
-      return { lock: { pin_code: this.lock["pinCode"], key_number: this.lock["keyNumber"] } };
-    }
-  }
-  const rows = from([new Locker()])
-    .limit(1)
-    .filter(({ lock }) => delete lock["pinCode"] && ++lock["keyNumber"] > 0);
-  expect(await saved(rows)).toEqual([{ lock: { key_number: 3 } }]);
+  const once = { knots: 8, guests: [{ id: 7, name: "Ida!" }] };
+  expect(await saved(edit(both).union(edit(both)))).toEqual([once, once]);
 });

@@ -355,6 +355,7 @@ export {
   type WindowCall,
   type WindowFunction,
 } from "./pipeline/window-functions.js";
+export { plainRow } from "./plain-row.js";
 export {
   compilePlan,
   type Exchange,

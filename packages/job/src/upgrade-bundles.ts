@@ -20,6 +20,3 @@ export function serveStoredBundles(engine: object): object {
   // From 0.7.0 to 0.10.0, a bundle asks for each feature that it uses. This engine has them all.
   return { ...engine, features: { includes: () => true } };
 }
-
-/** The prototype of instance copies. A bundle of 0.7.0 takes an object without one for plain data, and would lose its `toJSON()`. */
-export const prototypeInJobs: object = {};

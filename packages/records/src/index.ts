@@ -26,7 +26,6 @@ export { putInteger } from "./codec/number-values.js";
 export { addPlainPrototype, isPlainPrototype } from "./codec/plain-prototypes.js";
 export { partBytesMax, putKeyPart, putKeyText, putText, putValue } from "./codec/short-parts.js";
 export { copyBuffer, offHeap } from "./codec/small-buffers.js";
-export { storableRow } from "./codec/stored-instance.js";
 export { copyWords, isAsciiText, textSlackBytes, Utf8Texts, viewOf } from "./codec/utf8-texts.js";
 export {
   decodeNumberAt,

@@ -3,7 +3,7 @@ import { warnJob } from "@fanfold/job";
 import { sortsFirst } from "@fanfold/planner";
 
 const unsureOrder =
-  "The function of mapBatches() has changed the order of its batch. Its results were taken to be in the original order; if they are not, they belong to other rows, also in the cache. Reorder a copy, and return the results in the original order.";
+  "The function of mapBatches() has changed the order of its batch. It is unclear which row each result belongs to. Reorder a copy, and return the results in the original order.";
 
 /**
  * Returns the results of a batch function `f` in the original order of `rows`. If `f` begins by sorting its

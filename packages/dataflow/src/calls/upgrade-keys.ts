@@ -1,7 +1,6 @@
 /** The keys under which earlier releases stored the results of calls. Never change these hashes: users would pay for the calls again. */
-import { instancePartsOf } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
-import { decodeValue, encodeForHash, valueDate, valueFineTime, valueInstance } from "@fanfold/records";
+import { decodeValue, encodeForHash, valueDate, valueFineTime } from "@fanfold/records";
 import { type CodeDigest, digestOf, digestOfKey } from "./call-keys.js";
 import type { Entry } from "./journal-format.js";
 import type { KeyedResults } from "./keyed-results.js";
@@ -11,33 +10,14 @@ export function sourceDigestsOf({ current, ofText }: CodeDigest): readonly strin
   return [current, ofText];
 }
 
-/**
- * Returns the key that 0.6.0 gave an instance copy: that of its own fields. There the function saw no getters, so the result is of no use
- * if it names one, or if they show hidden state.
- */
-function fieldsKeyOf({ run, policy }: StepOf<"mapAsync">, bytes: Uint8Array): string | undefined {
-  if (bytes[0] !== valueInstance || policy.version === undefined || policy.key !== undefined)
-    return undefined;
-  const { fields, getters, hasHiddenState } = instancePartsOf(decodeValue(bytes) as object);
-  const readsMore = String(run)
-    .split(/[^\p{L}\d_$]+/u)
-    .some((word) => getters.has(word) || word === "toJSON" || word === "stringify");
-  return hasHiddenState || readsMore ? undefined : digestOf(encodeForHash(fields));
-}
-
 /** Returns the key of a row with finer digits in 0.10.0 and before, whose readers cut times to milliseconds. */
-function cutKeyOf({ name, policy }: StepOf<"mapAsync">, bytes: Uint8Array): string | undefined {
+export function earlierKeyOf({ name, policy }: StepOf<"mapAsync">, bytes: Uint8Array): string | undefined {
   if (policy.version === undefined || !(bytes.includes(valueDate) || bytes.includes(valueFineTime)))
     return undefined;
   const row = decodeValue(bytes);
   const cut = Buffer.from(encodeForHash(row, { cutsTimes: true }));
   if (cut.equals(encodeForHash(row))) return undefined;
   return policy.key === undefined ? digestOf(cut) : digestOfKey(policy.key(decodeValue(cut)), name);
-}
-
-/** Returns the other key under which an earlier release may have stored a row's result. */
-export function earlierKeyOf(step: StepOf<"mapAsync">, bytes: Uint8Array): string | undefined {
-  return cutKeyOf(step, bytes) ?? fieldsKeyOf(step, bytes);
 }
 
 /** Returns the result that an earlier release has stored for a row. The caller stores it again under the present key. */
@@ -47,9 +27,8 @@ export function earlierResultOf(
   results: KeyedResults | undefined,
 ): Entry | undefined {
   if (results === undefined) return undefined;
-  const cutKey = cutKeyOf(step, bytes);
-  const key = cutKey ?? fieldsKeyOf(step, bytes);
+  const key = earlierKeyOf(step, bytes);
   const found = key === undefined ? undefined : results.find(key);
   // This release stores under a cut key only the result of another row, whose times are whole milliseconds.
-  return cutKey === undefined || found?.mayBeCut ? found : undefined;
+  return found?.mayBeCut ? found : undefined;
 }

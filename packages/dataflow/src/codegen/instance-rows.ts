@@ -1,128 +1,96 @@
-/** Gives the row that a step has made the getters and the `toJSON()` of the class instances that it came from. */
+/** Makes class instances plain before the first step that copies or stores them, so that no pruning of fields can pass by `toJSON()`. */
 import {
+  FanfoldError,
+  fieldOf,
   hasFields,
   hasMoreThanFields,
   hasToJson,
-  type InstanceParts,
-  instanceCopy,
-  instancePartsOf,
-  isDroppedWith,
-  isErrorObject,
-  isMasked,
-  type JsonNote,
-  noteAfter,
-  snapshotOf,
-  staleNote,
-  warningOfRevealed,
+  isInstanceCopy,
+  plainRow,
   warnJob,
 } from "@fanfold/job";
+import type { Step } from "@fanfold/planner";
+import { type Operator, RowCode } from "./row-code.js";
 
-type Row = Record<string, unknown>;
+const copying: readonly Step["type"][] = ["drop", "rename", "joinOn", "joinAsOf", "window"];
+const storing: readonly Step["type"][] = [
+  "orderBy",
+  "limit",
+  "union",
+  "distinct",
+  "distinctOn",
+  "shuffle",
+  "repartition",
+  "mapAsync",
+];
 
-/** How a step changes the fields of its rows. */
-export interface Reshaping {
-  /** The fields that it computes. */
-  readonly added?: readonly string[];
-  /** Returns the new name of a field; `undefined` if it is dropped. */
-  readonly nameOf?: (field: string) => string | undefined;
-  /** Set if the row is made of two. It may refuse them. */
-  readonly checkSides?: (left: InstanceParts, right: InstanceParts) => void;
+function converterFor(step: Step): ((row: unknown) => unknown) | undefined {
+  if (step.type === "select") return (row) => selectable(row, step.fields);
+  // Such a `withFields` runs the functions of a window. Any other one converts its rows itself, after its functions have seen them.
+  if (copying.includes(step.type) || (step.type === "withFields" && step.dropsChanges)) return copiableRow;
+  return storing.includes(step.type) ? plainRow : undefined;
 }
 
-/** @param made the result of the step for the own fields of `rows` */
-export function withInstanceParts(made: Row, rows: readonly object[], reshaping: Reshaping): Row {
-  const { added = [], nameOf = (field: string) => field, checkSides } = reshaping;
-  const sides = rows.map(partsOf);
-  checkSides?.(sides[0]!, sides[1]!);
-  const renamed = <T>(entries: Iterable<readonly [string, T]>): (readonly [string, T, string])[] =>
-    [...entries].flatMap(([field, value]) => {
-      const name = nameOf(field);
-      return name === undefined ? [] : [[name, value, field] as const];
-    });
-  const fields = new Map(Object.entries(made));
-  if (hasToJson(made)) fields.delete("toJSON");
-  const own = new Set(sides.flatMap((side) => Object.keys(side.fields).map(nameOf)));
-  const [getters, json] = [new Map<string, () => unknown>(), new Map<string, unknown>()];
-  for (const side of sides) {
-    for (const [name, get, field] of renamed(side.getters)) {
-      if (own.has(name) || added.includes(name) || (getters.has(name) && name === field)) continue;
-      // An outer join or a union may have filled it with `undefined`.
-      fields.delete(name);
-      getters.set(name, get);
-      if (name === field || side.json !== undefined) continue;
-      fields.set(name, get());
-      own.add(name);
-      getters.delete(name);
-    }
-    for (const [name, value, field] of renamed(Object.entries(side.json ?? side.fields)))
-      if (
-        !json.has(name) ||
-        name !== field ||
-        (Object.hasOwn(side.fields, name) && !Object.hasOwn(sides[0]!.fields, name))
-      )
-        json.set(name, value);
-  }
-  for (const [name, value] of fields)
-    if (added.includes(name) || !(own.has(name) || json.has(name))) json.set(name, value);
-  const notes = new Map(sides.flatMap((side) => followNotes(side, json, { added, nameOf })));
-  const failure = sides.find((side) => isErrorObject(side.json))?.json;
-  // As on the instance itself, assigning a field of this name replaces the method.
-  const hasJson = sides.some((side) => side.json) && !(added.includes("toJSON") && fields.has("toJSON"));
-  return instanceCopy({
-    fields: Object.fromEntries(fields),
-    getters,
-    notes,
-    json: hasJson ? (failure ?? Object.fromEntries(json)) : undefined,
-    hasHiddenState: sides.some((side) => side.hasHiddenState),
-  });
+/** @param next the operator by which `step` takes the rows of `input` */
+export function takingPlainRows(next: Operator, step: Step, input: Step): Operator {
+  const convert = input.isPlain ? undefined : converterFor(step);
+  if (convert === undefined) return next;
+  return {
+    ...next,
+    push: (row) => next.push(convert(row)),
+    generate(row, code) {
+      if (row.cells !== undefined || row.pair !== undefined) return code.pass(next, row);
+      code.pass(next, new RowCode({ variable: code.compute(`${code.bind(convert)}(${row.code})`) }));
+    },
+  };
 }
 
-/** Returns a row's notes after the step. In `json`, a field under another spelling is dropped or replaced with the field that it shows. */
-function followNotes(
-  side: InstanceParts,
-  json: Map<string, unknown>,
-  { added, nameOf }: Required<Pick<Reshaping, "added" | "nameOf">>,
-): (readonly [string, JsonNote])[] {
-  const notes = new Map<string, JsonNote>();
-  const isChanged = (field: string): boolean => added.includes(field) || nameOf(field) === undefined;
-  // `withFields({ _id: (row) => String(row._id) })` changes nothing that is saved.
-  const isAsShown = (field: string): boolean =>
-    typeof json.get(field) === "string" &&
-    hasFields(side.json) &&
-    json.get(field) === snapshotOf(side.json[field], undefined);
-  for (const [field, note] of side.notes ?? []) {
-    if (isChanged(field)) continue;
-    const name = nameOf(field)!;
-    const after = noteAfter(name, note, (source) => isChanged(source) && !isAsShown(source));
-    const { alias, sources } = after;
-    if (alias !== undefined && nameOf(alias) === undefined) {
-      if (isDroppedWith(field, alias)) json.delete(name);
-      else if (!Object.hasOwn(side.json ?? {}, alias)) notes.set(name, staleNote(name, alias));
-      continue;
-    }
-    notes.set(name, {
-      ...after,
-      alias: alias && nameOf(alias),
-      sources: sources?.map((each) => nameOf(each)!),
-    });
-    if (alias === undefined || !added.includes(alias)) continue;
-    if (isMasked(json.get(name), side.getters.get(alias)?.() ?? side.fields[alias]))
-      notes.set(name, { alias, ...staleNote(name, alias) });
-    else json.set(name, json.get(alias));
-  }
-  for (const name of added) {
-    const warning = warningOfRevealed(side, name, json.get(name));
-    if (warning !== undefined) notes.set(name, { warning });
-  }
-  return [...notes];
+/** @throws `VALUE_UNSUPPORTED` if a copy would show the fields behind a `toJSON()` that returns none */
+export function copiableRow(row: unknown): unknown {
+  const plain = plainRow(row);
+  if (plain !== row || !hasMoreThanFields(row) || !hasToJson(row as object) || isInstanceCopy(row))
+    return plain;
+  throw new FanfoldError(
+    "VALUE_UNSUPPORTED",
+    `A step copies the fields of an instance of ${(row as object).constructor?.name}, but its toJSON() returns no fields. Choose them first with map().`,
+  );
 }
 
-function partsOf(row: object): InstanceParts {
-  const parts = instancePartsOf(row);
-  if (parts.json === undefined && hasMoreThanFields(row) && hasToJson(row))
+/** `select` names its fields, so it also gets those that `toJSON()` leaves out. */
+function selectable(row: unknown, fields: readonly string[]): unknown {
+  if (!hasMoreThanFields(row) || !hasToJson(row as object)) return row;
+  const shown = { ...(plainRow(row) as object) };
+  return Object.fromEntries(
+    fields.map((name) => [name, fieldOf(Object.hasOwn(shown, name) ? shown : (row as object), name)]),
+  );
+}
+
+/** Whether `shown` is a text that lacks some of the letters or digits of a value, as `****1234` does. */
+export function isMasked(shown: unknown, own: unknown): boolean {
+  const bare = (text: unknown): string =>
+    String(text)
+      .replaceAll(/[^\p{L}\d]/gu, "")
+      .toLowerCase();
+  const isScalar = typeof own === "string" || typeof own === "number" || typeof own === "bigint";
+  return typeof shown === "string" && isScalar && shown !== own && !bare(shown).includes(bare(own));
+}
+
+/** Stops if `withFields` replaces a field of an instance by a value that shows what its `toJSON()` has masked or left out there. */
+export function checkMask(name: string, row: object, plain: object, value: unknown): void {
+  if (Object.keys(plain).includes(name) && reveals(value, fieldOf(plain, name), fieldOf(row, name)))
     warnJob({
       code: "INSTANCE_AMBIGUOUS",
-      text: `The toJSON() of ${row.constructor?.name} returns no fields, so a step has copied all own fields of such a row. Use map() to choose them.`,
+      text: `withFields() replaces the field "${name}" by a value with parts that the toJSON() of ${row.constructor?.name} hides. To keep them hidden, begin with map((row) => row.toJSON()). To show them, build the row in map().`,
     });
-  return parts;
+}
+
+function reveals(value: unknown, shown: unknown, own: unknown): boolean {
+  if (shown === own || own === undefined || value === undefined) return false;
+  if (shown === undefined) return own !== null;
+  if (typeof shown !== "object" || shown === null)
+    return isMasked(shown, own) && !isMasked(String(value), own);
+  if (!(hasFields(value) || Array.isArray(value)) || hasToJson(value) || own === null) return false;
+  return Object.entries(value).some(([key, part]) =>
+    reveals(part, fieldOf(shown, key), fieldOf(own as object, key)),
+  );
 }

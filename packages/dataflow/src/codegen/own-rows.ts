@@ -16,7 +16,7 @@ export function newRowsTo({ push, pushOwn }: Operator): Operator["push"] {
   if (pushOwn === undefined) return push;
   let isNoted = false;
   return (row) => {
-    // The copy of a class instance has getters and a `toJSON()`, which each step must adapt.
+    // The copy of a class instance has lost names, which each step must adapt.
     if (!isLiteral(row as object)) return push(row);
     if (!isNoted) notePath("own-rows");
     isNoted = true;

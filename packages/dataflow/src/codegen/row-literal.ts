@@ -7,14 +7,15 @@ import {
   fieldCode,
   fieldOf,
   generated,
-  hasMoreThanFields,
-  instanceOrigin,
+  isInstanceCopy,
   isLiteral,
   literalCode,
+  lostFields,
+  lostFieldsOf,
   setField,
+  withLostFields,
 } from "@fanfold/job";
 import { FieldShapes } from "@fanfold/records";
-import { type Reshaping, withInstanceParts } from "./instance-rows.js";
 
 /**
  * Where a field of a new row comes from. A row is built from two arguments, and `from` selects one of them.
@@ -52,23 +53,34 @@ function rowOf(sources: readonly FieldSource[], a: unknown, b: unknown): Record<
   return row;
 }
 
-/** Like `rowMaker`, for a step that keeps the fields which it does not name. It also keeps getters and `toJSON()`. */
-export function reshaper(sources: readonly FieldSource[], reshaping: Reshaping, isCommon: boolean): RowMaker {
-  const isJoin = reshaping.checkSides !== undefined;
-  const finish = (made: Record<string, unknown>, a: unknown, b: unknown): Record<string, unknown> =>
-    hasMoreThanFields(a) || (isJoin && hasMoreThanFields(b))
-      ? withInstanceParts(made, (isJoin ? [a, b] : [a]) as object[], reshaping)
-      : made;
+interface Reshaping {
+  /** The fields that the step names, and that must therefore not be lost. */
+  readonly named?: readonly string[];
+  readonly isJoin?: boolean;
+}
+
+/** Like `rowMaker`, for a step that keeps the fields which it does not name. It also keeps the lost names of an instance copy. */
+export function reshaper(
+  sources: readonly FieldSource[],
+  { named = [], isJoin }: Reshaping,
+  isCommon: boolean,
+): RowMaker {
+  const finish = (made: Record<string, unknown>, a: unknown, b: unknown): Record<string, unknown> => {
+    if (!isInstanceCopy(a) && !(isJoin && isInstanceCopy(b))) return made;
+    // The read of a lost field throws.
+    for (const name of named) fieldOf(a as object, name);
+    return withLostFields(made, [...lostFieldsOf(a), ...lostFieldsOf(b)]);
+  };
   const looping: RowMaker = (a, b) => finish(rowOf(sources, a, b), a, b);
   if (!isCommon) return looping;
   const literal = literalCode(sources.map((source) => [source.name, sourceCode(source)]));
   // After the literal, V8 knows the shape of each row, and so removes this test.
   const isPlain = (isJoin ? ["a", "b"] : ["a"]).map(
-    (row) => `Object.getPrototypeOf(${row}) === Object.prototype && !(instanceOrigin in ${row})`,
+    (row) => `Object.getPrototypeOf(${row}) === Object.prototype && !(lostFields in ${row})`,
   );
   // A proxy may throw for a symbol.
   const source = `return (a, b) => { const made = ${literal}; try { if (${isPlain.join(" && ")}) return made; } catch {} return finish(made, a, b); };`;
-  return generated<RowMaker>(source, { finish, instanceOrigin }) ?? looping;
+  return generated<RowMaker>(source, { finish, lostFields }) ?? looping;
 }
 
 /** Returns the code that reads a field from the arguments `a` and `b`. */
@@ -125,7 +137,7 @@ export function extenderOf(step: string, fields: readonly string[], keepsShape =
   const makerOf = (names: readonly string[], isCommon: boolean): RowMaker => {
     const sources = names.map((name): FieldSource => added.get(name) ?? { name, from: 0, field: name });
     for (const source of added.values()) if (!names.includes(source.name)) sources.push(source);
-    return reshaper(sources, { added: fields }, isCommon);
+    return reshaper(sources, {}, isCommon);
   };
   const ofAny: RowMaker = (given, values) => {
     const row = given as object;

@@ -76,7 +76,7 @@ function rowsOf({ name, prefixed }: Step, at: Place, side: number): (value: unkn
   const makers = new ByFields(`"${name}"`, (fields, isCommon) =>
     reshaper(
       fields.map((field) => ({ name: nameOf(field), from: 0, field })),
-      { nameOf },
+      {},
       isCommon,
     ),
   );

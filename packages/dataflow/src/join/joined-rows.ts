@@ -2,7 +2,7 @@
  * Builds the output rows of `joinOn` from a left and a right row. Those are either objects, or arrays with
  * the values of the fields that the plan lists.
  */
-import { FanfoldError, hasMoreThanFields, type InstanceParts, warnJob } from "@fanfold/job";
+import { FanfoldError } from "@fanfold/job";
 import { clashOf, isFilter, type StepOf } from "@fanfold/planner";
 import type { Place, RunningPlace } from "../codegen/operator.js";
 import type { Operator } from "../codegen/row-code.js";
@@ -65,16 +65,12 @@ export function merger(step: Omit<Step, "type">, { pipeline, task }: RunningPlac
     isLeftAbsent = false,
   ): RowMaker => {
     const clash = clashOf(step, left, right);
-    const checkSides = (a: InstanceParts, b: InstanceParts): void => {
-      // The models of an ORM have the same hidden fields.
-      if (clash !== undefined && !(a.json && b.json)) throw refusal(clash);
-      const shown = clashOf(step, shownFields(a), shownFields(b));
-      if (shown === undefined) return;
-      if (clash !== undefined) throw refusal(shown);
-      warnJob({ code: "JOIN_AMBIGUOUS", text: `${label} keeps only one of two values, because ${shown}.` });
-    };
+    if (clash !== undefined)
+      return () => {
+        throw refusal(clash);
+      };
     const lefts = left.map((name) => copied([name], isLeftAbsent && right.includes(name) ? 1 : 0)[0]!);
-    const make = reshaper(
+    return reshaper(
       [
         ...lefts,
         ...copied(
@@ -82,14 +78,9 @@ export function merger(step: Omit<Step, "type">, { pipeline, task }: RunningPlac
           1,
         ),
       ],
-      { checkSides },
+      { isJoin: true },
       isCommon,
     );
-    if (clash === undefined) return make;
-    return (a, b) => {
-      if (!hasMoreThanFields(a)) throw refusal(clash);
-      return make(a, b);
-    };
   };
   const both = new ByFields(
     label,
@@ -109,8 +100,4 @@ export function merger(step: Omit<Step, "type">, { pipeline, task }: RunningPlac
     if (right === undefined) return leftOnly.of(left)(left, absent);
     return left === undefined ? rightOnly.of(right)(absent, right) : both.of(left).of(right)(left, right);
   };
-}
-
-function shownFields({ fields, getters, json }: InstanceParts): readonly string[] {
-  return json === undefined ? [...Object.keys(fields), ...getters.keys()] : Object.keys(json);
 }

@@ -5,6 +5,7 @@ import {
   fieldsBesideElements,
   finerNanosOf,
   isDateObject,
+  isInstanceCopy,
   isLiteral,
   isMapObject,
   isOfBuiltIn,
@@ -145,7 +146,8 @@ export function natureOf(target: object, parts: Parts): "record" | "container" |
   const kind: unknown = Object.hasOwn(prototype, "constructor") && prototype.constructor;
   if (Object.isFrozen(target) && !ArrayBuffer.isView(target)) return "opaque";
   if (kind === Object || isRootPrototype(prototype)) {
-    const hasHidden = 2 * Object.getOwnPropertyNames(target).length !== parts.length;
+    const hasHidden =
+      !isInstanceCopy(target) && 2 * Object.getOwnPropertyNames(target).length !== parts.length;
     return hasHidden || (parts as readonly unknown[]).some(isFunction) ? "opaque" : "record";
   }
   return kind === Array ||

@@ -24,7 +24,15 @@ import {
   type Parts,
   partsOf,
 } from "./object-parts.js";
-import { type Consumer, passModel } from "./shared-models.js";
+
+/** A consumer of a row. */
+export interface Consumer {
+  readonly push: (row: unknown) => void;
+  /** Whether the consumer may modify the row, or keep it. */
+  readonly mayModify: boolean;
+  /** Set if the consumer looks the row up by object identity, and so must get the original instead of a copy. */
+  readonly usesIdentity?: boolean;
+}
 
 /**
  * The limit on the total number of properties that are saved for one large object. Saving an object that many
@@ -95,7 +103,6 @@ export class SharedRows {
   }
 
   passToAll(row: unknown, consumers: readonly Consumer[]): void {
-    if (passModel(row, consumers)) return;
     let isSaved = false;
     for (const { push, mayModify, usesIdentity = false } of consumers) {
       if (!isObject(row) || !(mayModify || isSaved || this.#modified !== undefined)) {
@@ -335,13 +342,13 @@ function isNeededAgain(consumers: readonly Consumer[]): boolean {
 }
 
 const uncopyable =
-  "A function has modified an instance with private members that other branches or rows share. It cannot be copied, so its public fields were reset for them, also for a function that has kept it. Use plain objects for rows that you modify.";
+  "A function has modified an instance with private members that other branches or rows share. It cannot be copied for them. Return a new object instead, or use plain objects for rows that you modify.";
 
 const lookedUp =
-  "A function has modified a row that several branches may look up by its identity. The row was reset for the other branches, also for a function that has kept it. Modify a copy, such as { ...row }.";
+  "A function has modified a row that several branches may look up by its identity. It cannot be copied for them. Modify a copy, such as { ...row }.";
 
 const tooLarge =
-  "A function has modified a large array or object that many rows share, so other rows and branches see the change. Copy it before you modify it.";
+  "A function has modified a large array or object that many rows share, so other rows and branches would see the change. Copy it before you modify it.";
 
 /** Returns which of an object's nested objects are copied; `undefined` if the object itself is not copied. */
 function copiesIn(nature: ReturnType<typeof natureOf>, copied: Copied): Saved["copies"] {
@@ -370,7 +377,7 @@ export function sharedAmong(consumers: "branches" | "matches", isPlain: boolean 
   return new SharedRows(
     isPlain === true ? "all" : "outer",
     isPlain === true,
-    `A function has modified a class instance or a nested object that an earlier function returned. Other ${consumers} share that object, and those that have kept it see the change. Copy it before you modify it.`,
+    `A function has modified a class instance or a nested object that an earlier function returned. Other ${consumers} share that object, and those that have kept it would see the change. Copy it before you modify it.`,
     consumers === "matches" ? matchParts : 0,
   );
 }
@@ -383,6 +390,6 @@ export function sharedInCall(step: string, isPlain: boolean | undefined): Shared
   return new SharedRows(
     "outer",
     isPlain === true,
-    `The rows from one call of "${step}" share an object, and a later function has modified it. The later rows got a copy without the change. Copy the object for each row, or keep the shared state in a variable.`,
+    `The rows from one call of "${step}" share an object, and a later function has modified it. It is unclear whether the later rows should see the change. Copy the object for each row, or keep the shared state in a variable.`,
   );
 }

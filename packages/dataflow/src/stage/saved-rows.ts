@@ -15,7 +15,6 @@ import {
   isDateType,
   isDecimalType,
   isExactTime,
-  isMasked,
   isMissing,
   savedForm,
   type WriterSpec,
@@ -23,6 +22,7 @@ import {
 } from "@fanfold/job";
 import type { PipelineSteps } from "@fanfold/planner";
 import { holdsDates, valueCode } from "@fanfold/records";
+import { isMasked } from "../codegen/instance-rows.js";
 import { type Cell, type Operator, RowCode } from "../codegen/row-code.js";
 import { isObject } from "../sharing/object-parts.js";
 
@@ -83,7 +83,7 @@ function columnsOf(writer: WriterSpec): Columns | undefined {
   return declared && new Map([...(untyped(writer.folders?.names) ?? []), ...declared]);
 }
 
-/** A declared column is written even if `toJSON()` leaves it out. Other fields are not read, and so may hold anything. */
+/** Reads only the declared columns, so other fields may hold anything. */
 function savedColumns(row: unknown, columns: Columns): unknown {
   if (!isObject(row) || Array.isArray(row)) return savedForm(row);
   const isPlain = !hasToJson(row) && !hasMoreThanFields(row);
@@ -100,7 +100,7 @@ function savedColumns(row: unknown, columns: Columns): unknown {
     if (!isShown && json !== row)
       warnJob({
         code: "INSTANCE_AMBIGUOUS",
-        text: `The column "${name}" is written because the writer declares it, although the toJSON() of a row leaves it out.`,
+        text: `The column "${name}" is declared in the writer, but the toJSON() of a row leaves it out. To write it, name it in select() first. Otherwise remove it from the writer.`,
       });
     const cell = isShown
       ? cellOf(row, name, savedForm(fieldOf(json, name)), column)
@@ -150,8 +150,8 @@ function fitted(path: string, shown: unknown, own: unknown, column: ColumnSpec):
 function warnIfMasked(path: string, shown: unknown, own: unknown): void {
   if (isMasked(shown, own))
     warnJob({
-      code: /[*\u2022]|xx/i.test(String(shown)) ? "INSTANCE_AMBIGUOUS" : "INSTANCE_EDITED",
-      text: `The column "${path}" gets the row's own value because of its declared type, although toJSON() gives a text that does not show it. To write that text, declare the column as "string".`,
+      code: "INSTANCE_AMBIGUOUS",
+      text: `The column "${path}" would get the row's own value because of its declared type, although toJSON() gives a text that does not show it. To write that text, declare the column as "string". To write the value, build the row in map().`,
     });
 }
 
@@ -190,7 +190,7 @@ function savedForSink(row: unknown): unknown {
   if (hidden.length > 0 && Object.keys(saved as object).every((name) => names.includes(name)))
     warnJob({
       code: "INSTANCE_AMBIGUOUS",
-      text: `A sink does not get the fields that toJSON() leaves out: ${hidden.join(", ")}. Use select() to name the fields to write.`,
+      text: `A sink would not get the fields that toJSON() leaves out: ${hidden.join(", ")}. Use select() to name the fields to write.`,
     });
   return saved;
 }

@@ -1,8 +1,10 @@
 /** Connects the operators of a stage's steps for one attempt, from the last to the first. */
+
 import type { StepExchange } from "@fanfold/job";
 import { isPersisted, kindOf, nameOf, type StageWork, type Step } from "@fanfold/planner";
 import { type Demand, demandOfAll } from "../calls/flow.js";
 import { columnOutput } from "../codegen/column-output.js";
+import { takingPlainRows } from "../codegen/instance-rows.js";
 import { unkeyedRows } from "../codegen/keyed-rows.js";
 import {
   contextAt,
@@ -100,7 +102,11 @@ export class StageChain {
       });
     for (const [id, parent] of [...work.parents].reverse()) {
       const [step, at] = [pipeline.steps[id]!, this.#at(id)];
-      const operator = operatorOf(step).run!(step, this.#nextOf(id), at);
+      const operator = takingPlainRows(
+        operatorOf(step).run!(step, this.#nextOf(id), at),
+        step,
+        pipeline.steps[parent]!,
+      );
       if (operator.end !== undefined) this.#ends.unshift(operator.end);
       this.#consumers.get(parent)!.unshift({
         operator,
@@ -230,7 +236,11 @@ export class StageChain {
         operator: savingRows(convertingTimes(operator, pipeline, step), pipeline, step),
         mayModify: step.mayModify !== undefined,
       };
-    return { operator, mayModify: step?.mayModify !== undefined, isCheck: step?.type === "check" };
+    return {
+      operator: step ? takingPlainRows(operator, step, steps[of]!) : operator,
+      mayModify: step?.mayModify !== undefined,
+      isCheck: step?.type === "check",
+    };
   }
 
   #saving(name: string, next: Operator): Operator {

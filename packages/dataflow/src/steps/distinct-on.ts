@@ -1,6 +1,6 @@
-import { FanfoldError, identity, isInScript } from "@fanfold/job";
+import { FanfoldError, identity } from "@fanfold/job";
 import { isInInputOrder, type StepOf } from "@fanfold/planner";
-import { encodeValue, storableRow } from "@fanfold/records";
+import { encodeValue } from "@fanfold/records";
 import { FirstRecords, type RecordOrder } from "../aggregate/first-records.js";
 import { GroupBounds } from "../aggregate/group-bounds.js";
 import { rowWriter } from "../codegen/keyed-rows.js";
@@ -17,7 +17,7 @@ import { checksOfGroups, eachAsRecord, groupKeyOf, tieBreakOf } from "./sorted-g
 export const distinctOn: OperatorKind<StepOf<"distinctOn">> = {
   shuffle: (step, at) => ({ reduce: identity(), firsts: new FirstRecords(orderOf(step, at)) }),
   write(planned, plainEmit, at, exchange) {
-    const emit = deferringRefusals(isInScript() ? takingInstances(plainEmit) : plainEmit, at.task);
+    const emit = deferringRefusals(plainEmit, at.task);
     const { name, of, by, order } = planned;
     const step = `"${name}"`;
     const check = checkOfFields(at, step, of, [...by, ...order]);
@@ -63,14 +63,6 @@ export const distinctOn: OperatorKind<StepOf<"distinctOn">> = {
     return { ...wholeRows(next, at.task.path), push: eachAsRecord({ push }, at) };
   },
 };
-
-function takingInstances(emit: EmitFunction): EmitFunction {
-  return (key, value) => {
-    const [items, row] = [value as unknown[], (value as unknown[]).at(-1)];
-    const storable = storableRow(row);
-    emit(key, storable === row ? items : items.with(-1, storable));
-  };
-}
 
 /** Takes the place of a row that cannot be shuffled. It travels as JSON text, because no row of this step is a string. */
 interface Refusal extends Pick<FanfoldError, "code" | "message" | "details"> {

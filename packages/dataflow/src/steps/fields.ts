@@ -1,7 +1,9 @@
 /** The operators of `select` and `withFields`. */
+
 import { isDeepStrictEqual } from "node:util";
 import { aggregatorOfField, copyOf, fieldOf } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
+import { checkMask, copiableRow } from "../codegen/instance-rows.js";
 import { checkOfFields } from "../codegen/named-fields.js";
 import type { OperatorKind } from "../codegen/operator.js";
 import { newRowsTo, staysOwn } from "../codegen/own-rows.js";
@@ -27,13 +29,15 @@ export const select: OperatorKind<StepOf<"select">> = {
 };
 
 export const withFields: OperatorKind<StepOf<"withFields">> = {
-  run({ fields, runs, side, hoistedFor, dropsChanges }, next, at) {
+  run({ of, fields, runs, side, hoistedFor, dropsChanges }, next, at) {
     if (dropsChanges && at.pipeline.steps[at.id]!.mayModify) return droppingChanges(fields, runs, next);
     const [sides, { context }] = [at.sides(side), at];
     const labels = fields.map((field) => aggregatorOfField(field) ?? "withFields");
     const makers = extenderOf(`${labels[0] ?? "withFields"}()`, fields, !at.pipeline.steps[at.id]!.mayModify);
     const named = (hoistedFor ?? []).map((name) => ({ name, get: getterOf(name) }));
     const values: unknown[] = [];
+    // A grouping takes only the fields that it names, and reads them from the instance.
+    const converts = hoistedFor === undefined && !at.pipeline.steps[of]!.isPlain;
     const pass = newRowsTo(next);
     const resultsOf = (row: RowCode, code: Code): readonly string[] =>
       runs.map((run, n) =>
@@ -51,7 +55,10 @@ export const withFields: OperatorKind<StepOf<"withFields">> = {
     const push = (row: unknown): void => {
       const make = makers.of(row);
       for (let i = 0; i < runs.length; i++) values[i] = settled(runs[i]!(row, sides, context), labels[i]!);
-      const made = make(row, values);
+      const plain = converts ? copiableRow(row) : row;
+      if (plain !== row)
+        for (const [n, name] of fields.entries()) checkMask(name, row as object, plain as object, values[n]);
+      const made = (plain === row ? make : makers.of(plain))(plain, values);
       for (const { name, get } of named) {
         const inherited = get(made) === undefined ? fieldOf(row as object, name) : undefined;
         if (inherited !== undefined) made[name] = inherited;

@@ -10,7 +10,8 @@ import { ByFields, reshaper } from "../codegen/row-literal.js";
 export const rename: OperatorKind<StepOf<"rename" | "drop">> = {
   run(step, next, at) {
     const label = `${step.type}()`;
-    const check = checkOfFields(at, label, step.of, step.isPrefix ? [] : step.fields);
+    const named = step.isPrefix ? [] : step.fields;
+    const check = checkOfFields(at, label, step.of, named);
     const sourcesOf = (names: Iterable<string>): readonly (readonly [name: string, field: string])[] => {
       try {
         return [...renamedFields(step, names)];
@@ -20,12 +21,11 @@ export const rename: OperatorKind<StepOf<"rename" | "drop">> = {
         });
       }
     };
-    const nameOf = (field: string): string | undefined => sourcesOf([field])[0]?.[0];
     const inOrder = plannedOrder(step, at.pipeline.steps);
     const makers = new ByFields(label, (names, isCommon) =>
       reshaper(
         sourcesOf(inOrder(names)).map(([name, field]) => ({ name, from: 0, field })),
-        { nameOf },
+        { named },
         isCommon,
       ),
     );

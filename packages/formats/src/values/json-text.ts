@@ -147,13 +147,13 @@ function checkInstance(value: object): void {
   if (hasToJson(value) && isFirstWarning(prototype, "toJSON"))
     warnJob({
       code: "INSTANCE_AMBIGUOUS",
-      text: `an instance of ${value.constructor?.name} is written with all its own fields; call its toJSON() first to write only that result`,
+      text: `an instance of ${value.constructor?.name} would be written with all its own fields; call its toJSON() first to write only that result`,
     });
   if (Object.keys(value).length > 0 || !isFirstWarning(prototype, "no fields")) return;
   const name = value.constructor?.name || Object.prototype.toString.call(value).slice("[object ".length, -1);
   warnJob({
     code: "INSTANCE_AMBIGUOUS",
-    text: `an instance of ${name} has no fields of its own, so it is written as an empty object; convert it to a plain object, an array or a string first`,
+    text: `an instance of ${name} has no fields of its own, so it would be written as an empty object; convert it to a plain object, an array or a string first`,
   });
 }
 

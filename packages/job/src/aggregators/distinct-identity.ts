@@ -3,11 +3,11 @@ import { warnJob } from "../job-warnings.js";
 import { isBuiltInValue, isObject } from "../values/built-in-values.js";
 import { hiddenStateOf } from "../values/hidden-state.js";
 import {
-  comparedForm,
   hasMoreThanFields,
-  instancePartsOf,
   isInstanceCopy,
   isLiteral,
+  lostFieldsOf,
+  privateState,
 } from "../values/instance-copy.js";
 import { identityOf, type OnUnreadable } from "../values/key-order.js";
 import { isDateObject } from "../values/realms.js";
@@ -24,7 +24,7 @@ const report: OnUnreadable = (className, isBlank) => {
     );
   warnJob({
     code: "INSTANCE_AMBIGUOUS",
-    text: `Values that differ only in the hidden state of an instance of ${className} count as equal. ${advice}.`,
+    text: `An instance of ${className} is compared, but a part of its state is hidden, so different values would count as equal. ${advice}.`,
   });
 };
 
@@ -34,7 +34,8 @@ const report: OnUnreadable = (className, isBlank) => {
  * @throws `VALUE_UNSUPPORTED` if nothing of the value can be read
  */
 export function distinctIdentityOf(value: unknown): unknown {
-  return identityOf(isInstanceCopy(value) ? comparedForm(value) : value, report);
+  if (isInstanceCopy(value)) warnOfHiddenState(value);
+  return identityOf(value, report);
 }
 
 /** Warns if a hash of this row, which reads fields and what `hiddenStateOf` finds, may miss a part of it. */
@@ -44,7 +45,7 @@ export function warnOfHiddenState(row: unknown, levels = 3): void {
   else if (isLiteral(row)) {
     for (const name in row) warnOfHiddenState(row[name as never], levels - 1);
   } else if (isInstanceCopy(row)) {
-    if (instancePartsOf(row).hasHiddenState) report("a class with private fields", false);
+    if (lostFieldsOf(row).includes(privateState)) report("a class with private fields", false);
   } else if (!isBuiltInValue(row)) {
     const state = hiddenStateOf(row);
     if (state?.isComplete === false) report(state.className, false);

@@ -1,5 +1,5 @@
 import { copyOfDate } from "./dates.js";
-import { isInstanceCopy, withValuesMapped } from "./instance-copy.js";
+import { isInstanceCopy, lostFieldsOf, withLostFields } from "./instance-copy.js";
 import { KeyMap } from "./key-map.js";
 import { isRawJson } from "./raw-json.js";
 import { builtInNameOf, isMapObject, isRootPrototype, isSetObject } from "./realms.js";
@@ -13,19 +13,8 @@ const depthMax = 256;
 /** Returns a deep copy of plain data. Class instances and functions in it are shared with the original. */
 export function copyOf<T>(value: T, depth = 0): T {
   if (typeof value !== "object" || value === null || depth > depthMax) return value;
-  return isInstanceCopy(value)
-    ? copyOfGraph(value, depth, new Map())
-    : copyWith(value, (part) => copyOf(part, depth + 1));
-}
-
-/** The hidden fields of a model have cycles, which lead back to the original. */
-function copyOfGraph<T>(value: T, depth: number, copies: Map<object, unknown>): T {
-  if (typeof value !== "object" || value === null || depth > depthMax) return value;
-  if (copies.has(value)) return copies.get(value) as T;
-  const inner = (part: unknown): unknown => copyOfGraph(part, depth + 1, copies);
-  copies.set(value, value);
-  copies.set(value, isInstanceCopy(value) ? withValuesMapped(value, inner) : copyWith(value, inner));
-  return copies.get(value) as T;
+  const copy = copyWith(value, (part) => copyOf(part, depth + 1));
+  return isInstanceCopy(value) ? withLostFields(copy, lostFieldsOf(value)) : copy;
 }
 
 function copyWith<T extends object>(value: T, inner: (part: unknown) => unknown): T {

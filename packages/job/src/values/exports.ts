@@ -18,24 +18,12 @@ export { Decimal, hasDecimal } from "./decimal.js";
 export { inSmallerUnit, msOfDuration } from "./duration.js";
 export {
   hasMoreThanFields,
-  instanceCopy,
-  instanceOrigin,
-  instancePartsOf,
   isInstanceCopy,
   isLiteral,
+  lostFields,
+  lostFieldsOf,
+  withLostFields,
 } from "./instance-copy.js";
-export { warningOfRevealed } from "./json-edits.js";
-export { areAlike, snapshotOf } from "./json-merge.js";
-export {
-  type InstanceParts,
-  isDroppedWith,
-  isMasked,
-  type JsonNote,
-  type JsonNotes,
-  noteAfter,
-  plainAdvice,
-  staleNote,
-} from "./json-notes.js";
 export type { Emit, Key } from "./key.js";
 export { KeyMap } from "./key-map.js";
 export {

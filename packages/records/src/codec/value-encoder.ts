@@ -24,6 +24,7 @@ import {
   isInstanceCopy,
   isRawJson,
   KeyMap,
+  lostFieldsOf,
   temporalKindOf,
   temporalKinds,
 } from "@fanfold/job";
@@ -48,7 +49,6 @@ import * as tag from "./value-tags.js";
 
 /** Strings up to this length are encoded with a loop, which is faster for them than a native call. */
 export const loopedStringMax = 24;
-let checker: ValueEncoder | undefined;
 
 /** Encodes one value at a time into `bytes`, which it reuses. Not re-entrant. */
 export class ValueEncoder {
@@ -398,22 +398,13 @@ export class ValueEncoder {
   }
 
   #writeInstance(value: object, depth: number): void {
-    const stored = this.#takesInstances
-      ? storedInstance(value, depth === 0, ValueEncoder.#checkPlain)
-      : undefined;
-    if (stored === undefined)
+    const row = this.#takesInstances ? storedInstance(value, depth === 0) : undefined;
+    if (row === undefined)
       throw this.#unsupported(classOf(value), depth, conversionOf(value, this.#path.slice(0, depth)));
-    this.#writeFields(tag.valueInstance, stored[0], depth);
-    this.#path[depth] = "(toJSON)";
-    // The keys of cached results are stored, and have no notes.
-    this.#write(this.#bufferClass === 0 ? stored[1].slice(0, 4) : stored[1], depth + 1);
-  }
-
-  /** It refuses instances, because their getters may lead to every object of the program. */
-  static #checkPlain(value: unknown): void {
-    checker ??= new ValueEncoder();
-    checker.#takesInstances = false;
-    checker.encode(value);
+    // The key of a cached result depends only on the fields.
+    const lost = this.#bufferClass === 0 ? [] : lostFieldsOf(row);
+    this.#writeFields(lost.length === 0 ? tag.valueObject : tag.valueInstance, row, depth);
+    if (lost.length > 0) this.#write([Object.fromEntries(lost.map((name) => [name, null]))], depth + 1);
   }
 
   #writeMap(map: ReadonlyMap<unknown, unknown>, depth: number): void {
