@@ -21,13 +21,12 @@ it.each(["parquet", "arrow"])("guesses the type of the %s files in which a colum
 });
 
 it.each(['parquet({ fields: { id: "int32", note: "string?" } })', 'csv({ columns: ["id", "note"] })'])(
-  "%s warns of a declared column only if no file has it",
+  "%s stops at a misspelled column only if no file has it",
   async (writer) => {
     const project = new Project().define("jsonLines()", `t: rows.write(${writer})`);
-    project.put("1.jsonl", [{ id: 1 }]);
+    project.put("1.jsonl", [{ id: 1, Note: "a" }]);
     project.put("2.jsonl", [{ id: 2 }]);
-    const unused = await project.run({ force: true, splitBytes: 1 });
-    expect(unused.warnings).toEqual([expect.stringContaining('"note" is empty in all files')]);
+    await expect(project.run({ force: true, splitBytes: 1 })).rejects.toThrow('"note" is empty in all files');
     project.put("2.jsonl", [{ id: 2, note: "a" }]);
     expect((await project.run({ force: true, splitBytes: 1 })).warnings).toEqual([]);
   },

@@ -114,11 +114,7 @@ describe.runIf(hasPython(["pyarrow", "deltalake"], "time units"))("with pyarrow"
             await codesOf(none.save(path, writerOf(declared), how === "upsert" ? append : quiet)),
           ).toEqual([]);
         const codes = await codesOf(times.save(full, writerOf(declared), append));
-        expect([given, declared, codes]).toEqual([
-          given,
-          declared,
-          digits[stored] < digits[given] ? ["PRECISION_LOST"] : [],
-        ]);
+        expect([given, declared, codes]).toEqual([given, declared, []]);
         outputs.push(
           {
             path: empty,
@@ -151,7 +147,7 @@ describe.runIf(hasPython(["pyarrow", "deltalake"], "time units"))("with pyarrow"
     const rows = texts.map((at, id) => ({ id, at }));
     await project.runOn(rows.slice(0, 400));
     const { warnings } = await project.runOn(rows.slice(200));
-    expect(warnings.join()).toContain("cuts digits");
+    expect(warnings.join()).not.toContain("digits");
     const sized = [...texts.slice(0, 400), ...texts.slice(200)];
     const answers = await compared([
       { path: join(project.out, "sized"), format: "parquet", texts: sized, unit: "ns" },
@@ -216,10 +212,6 @@ describe.each(["", "generated-code,analysis"])("with FANFOLD_OFF=%s", (off) => {
   });
 });
 
-it("fails a strict run that loses digits", async () => {
-  await expect(writtenBy(timesOf("timestamp_ns"))).rejects.toThrow("cuts digits");
-});
-
 it("numbers the files of a folder whose times become equal", async () => {
   const path = newPath();
   const times = timesOf(
@@ -252,7 +244,7 @@ it("refuses or warns of a time that has passed a function, if it looks like the 
   const asDate = timesOf("timestamp_us", [noon.text])
     .map((row) => structuredClone(row))
     .save(newPath(), jsonLines({ fields: { at: "timestamp" } }) as never, quiet);
-  expect(await codesOf(asDate)).toEqual(["TYPE_LOST"]);
+  await expect(asDate).rejects.toThrow("TYPE_LOST");
 });
 
 it("copies the last day of 9999 in a western zone, which marks an open end", async () => {

@@ -117,7 +117,8 @@ describe("the option types", () => {
     });
     const path = join(tempFolder(), "out.arrow");
     await from([{ id: 1, name: "a" }]).save(path, arrow({ types: { id: "bigint" } }));
-    expect(await from(path).toArray()).toEqual([{ id: 1n, name: "a" }]);
+    expect(await from(path).toArray()).toEqual([{ id: 1, name: "a" }]);
+    expect(await from(path, arrow({ fields: { id: "bigint" } })).toArray()).toEqual([{ id: 1n }]);
   });
 
   it("gets a warning for a column that the rows lack", async () => {

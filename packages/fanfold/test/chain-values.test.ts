@@ -106,7 +106,7 @@ it("does not silently take unreadable objects for equal", async () => {
   const counted = (rows: readonly object[]) =>
     from(rows)
       .total("n", countDistinct())
-      .toArray({ onWarning: (text) => warnings.push(text) });
+      .toArray({ failOnWarnings: false, onWarning: (text) => warnings.push(text) });
   await expect(counted([new WeakMap()])).rejects.toThrow("an instance of WeakMap");
   expect(await counted([1, 2].map((id) => ({ id, cache: new WeakMap() })))).toEqual([2]);
   expect(warnings).toEqual([expect.stringContaining("an instance of WeakMap")]);
@@ -116,7 +116,7 @@ it("warns about a lost exact time only if it is written as an integer", async ()
   writeFileSync(join(dir, "times.csv"), "seen\n2020-05-06T07:08:09.000001Z\n");
   const times = from(join(dir, "times.csv"), csv({ fields: { seen: "timestamp_us" } }));
   const warningsOf = async (rows: Rows<unknown>) =>
-    (await rows.save(join(dir, "times.jsonl"), { force: true, onWarning: () => undefined })).warnings;
+    (await rows.save(join(dir, "times.jsonl"), { force: true, failOnWarnings: false, onWarning() {} })).warnings;
   for (const rows of [
     times.mapBatches("same", async (batch) => batch, { size: 2 }),
     times.flatMap((row) => [row]),

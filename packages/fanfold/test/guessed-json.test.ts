@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { fileRecords } from "@fanfold/formats";
 import { type GuessOptions, valueOfLiteral } from "@fanfold/job";
 import { guessReader, surveyInput } from "@fanfold/tables";
-import { count, from, guess, jsonLines, sum } from "fanfold";
+import { count, from, guess, jsonLines, type Rows, sum } from "fanfold";
 import { afterAll, describe, expect, it } from "vitest";
 
 const home = mkdtempSync(join(tmpdir(), "fanfold-json-"));
@@ -28,7 +28,7 @@ function folder(usual: string, odd: string, place = 4): string {
 async function read(path: string, options: GuessOptions = {}) {
   const messages: string[] = [];
   const rows = await from(path, guess(options))
-    .toArray({ onWarning: (text) => messages.push(text) })
+    .toArray({ failOnWarnings: false, onWarning: (text) => messages.push(text) })
     .catch((error: Error) => void messages.push(error.message));
   return { rows, message: messages.join("\n") };
 }
@@ -173,28 +173,47 @@ describe("a late field", () => {
   });
 });
 
-it.each([
-  ['{"n":1,"d":"2001-02-03","t":"2001-02-03T04:05:06.000Z","e":null}', undefined],
-  ['{"n":1,"t":"2001-02-03T04:05:06+02:00"}', /field t .*\+02:00.*jsonLines\(\)/],
-  ['{"n":1,"s":[{"a":1},{}]}', /field s\[\]\.a as null.*jsonLines\(\)/],
-])("copies %s to JSON, or warns", async (line, warning) => {
-  const [path, out] = [write(`${line}\n{"n":0}\n`), fresh(".jsonl")];
-  const { warnings } = await from(path)
-    .filter(({ n }) => n > 0)
-    .save(out, { onWarning() {} });
-  expect(warnings).toEqual(warning ? [expect.stringMatching(warning)] : []);
-  expect(readFileSync(out, "utf8") === `${line}\n`).toBe(warning === undefined);
+describe("a copy of JSON", () => {
+  const lines = [
+    '{"id":1790012345678901234,"day":"2001-02-03","at":"2001-02-03T04:05:06+02:00","mail":"a","legs":[{"at":"2001-02-03T04:05:06Z"},{}]}',
+    '{"id":7,"mail":null}',
+    '{"id":8,"legs":[{"at":null}]}',
+  ];
+  const path = write(lines.join("\n"));
+  type Row = { id: bigint; at?: Date };
+  async function copied(rows: Rows<unknown>, writer = jsonLines()) {
+    const out = fresh(".jsonl");
+    const { warningCodes = [] } = await rows.save(out, writer, { onWarning() {} });
+    return [readFileSync(out, "utf8").trim().split("\n"), warningCodes] as const;
+  }
+
+  it("keeps long numbers, absent fields and the texts of times", async () => {
+    const early = from<Row>(path).filter(({ at }) => !at || at.getUTCHours() === 2);
+    for (const rows of [early, early.withFields({ n: () => 1 }).drop("n"), from(path, jsonLines()).limit(3)])
+      expect(await copied(rows)).toEqual([lines, []]);
+    expect((await copied(early, jsonLines({ bigints: "string" })))[0][1]).toBe('{"id":"7","mail":null}');
+  });
+
+  it("writes a changed time, and says that a sort has converted one", async () => {
+    const [[changed]] = await copied(from<Row>(path).filter(({ at }) => !at || at.setUTCHours(9) > 0));
+    expect(changed).toContain('"at":"2001-02-03T09:05:06.000Z"');
+    const [sorted, codes] = await copied(from<Row>(path).orderBy("id"));
+    expect([sorted.slice(0, 2), codes]).toEqual([lines.slice(1), ["OUTPUT_FORM"]]);
+  });
 });
 
-const exact = expect.objectContaining({ units: 12345678901234567890n, scale: 20 });
+it("stops at a late time only if a function compares it", async () => {
+  const rows = from<{ at?: Date }>(folder('{"n":1}', '{"n":1,"at":"2024-03-01"}'));
+  expect(await rows.filter(({ at }) => at !== undefined).toArray({ onWarning() {} })).toHaveLength(1);
+  await expect(rows.filter(({ at }) => at! > new Date(0)).toArray()).rejects.toThrow("stays text");
+});
 
-it.each([
-  ['{"v":0.12345678901234567890}', { v: exact }],
-  ['{"v":[{"a":0.12345678901234567890,"b":1}]}', { v: [{ a: exact, b: 1 }] }],
-  ['{"v":{"a":"0420-01-02"}}', { v: { a: "0420-01-02" } }],
-])("prints a call that keeps %s", async (line, row) => {
-  const path = write(line);
-  expect(await read(path, callIn((await read(path)).message))).toEqual({ rows: [row], message: "" });
+it("prints a call that keeps a nested text", async () => {
+  const path = write('{"v":{"a":"0420-01-02"}}');
+  expect(await read(path, callIn((await read(path)).message))).toEqual({
+    rows: [{ v: { a: "0420-01-02" } }],
+    message: "",
+  });
 });
 
 describe("the records within a document", () => {

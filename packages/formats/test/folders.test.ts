@@ -73,7 +73,7 @@ describe("a table in folders", () => {
   test("warns of a column that no row has", async () => {
     const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
     await written(inFolders(["day", "country"], csv()), sales);
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('no row of this task has a field "day"')]]);
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('no row has a field "day"')]]);
     warn.mockRestore();
   });
 

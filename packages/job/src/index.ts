@@ -228,6 +228,7 @@ export {
   setField,
   withLeaves,
   withNumbersAsText,
+  withStoredIntegers,
 } from "./formats/nested-values.js";
 export { type NewFilesOptions, newFiles } from "./formats/new-files.js";
 export { isLoadedOnce, loaderOf, type NewRowsOptions, newRows } from "./formats/new-rows.js";

@@ -13,7 +13,7 @@ import type { Schema } from "./schema.js";
 
 export type FieldType = Pick<
   ColumnSpec,
-  "type" | "elements" | "nested" | "isDecimal" | "isTemporal" | "minimum"
+  "type" | "elements" | "nested" | "isDecimal" | "isTemporal" | "isInt64" | "minimum"
 >;
 export type ColumnTypes = ReadonlyMap<string, FieldType>;
 export type TypeEntry = readonly [name: string, type: FieldType | undefined];
@@ -67,7 +67,7 @@ function holdingBoth(a: FieldType | undefined, b: FieldType | undefined): FieldT
     return undefined;
   if (JSON.stringify(a.nested) !== JSON.stringify(b.nested)) return undefined;
   if (a.isDecimal !== b.isDecimal || a.isTemporal !== b.isTemporal) return undefined;
-  const wider = a.type === b.type ? a : widerDecimal(a, b);
+  const wider = a.type !== b.type ? widerDecimal(a, b) : a.isInt64 ? b : a;
   if (wider === undefined || a.minimum === b.minimum) return wider;
   return { ...wider, minimum: isAssumed(a) || isAssumed(b) ? "assumed" : "sampled" };
 }

@@ -84,17 +84,9 @@ function unitConverter({ name, from, to }: UnitChange): Convert {
       "VALUE_UNSUPPORTED",
       `the column "${name}" cannot hold the ${from} ${time}, which is outside the range of ${to}${isDate ? "" : ", the years 1677 to 2262"}; declare the column as "${from}"`,
     );
-  let hasWarned = false;
   const cut = (time: bigint): bigint => {
     const step = given / wanted;
     const rest = time % step;
-    if (rest !== 0n && !hasWarned) {
-      hasWarned = true;
-      warnJob({
-        code: "PRECISION_LOST",
-        text: `The column "${name}" is written as ${to}, which cuts digits from its times of the type ${from}, so different times may become equal. Declare a finer type in the writer, or cut them yourself in withFields().`,
-      });
-    }
     // Division rounds toward zero, which would move a time before 1970 forward, even into the next day.
     return time / step - (rest < 0n ? 1n : 0n);
   };
@@ -155,7 +147,7 @@ function unitWatcher({ name, from, to }: UnitChange): Convert {
     hasWarned = true;
     warnJob({
       code,
-      text: `The column "${name}" is written as ${to}, and gets times ${reading}. If they are still the ${from} of an input, the plan has lost that type in a function: convert them there with ${remedy}.`,
+      text: `The column "${name}" is declared as ${to}, and gets times ${reading}. If they are still the ${from} of an input, the plan has lost that type in a function: convert them there with ${remedy}.`,
     });
     return value;
   };

@@ -2,7 +2,7 @@
  * Adds the column types that the plan knows to the writer of a pipeline's output. The writer's own
  * declarations take precedence.
  */
-import { type ColumnSpec, type DateColumn, isExactType, leavesOf, type WriterSpec } from "@fanfold/job";
+import { type ColumnSpec, type DateColumn, isExactType, leavesOf, type WriterSpec, withStoredIntegers } from "@fanfold/job";
 import type { Step } from "@fanfold/planner";
 
 /** Tells a CSV writer all fields of rows that differ in them, because it takes its header from the first row. */
@@ -17,6 +17,7 @@ export function typedWriter(writer: WriterSpec, planned: readonly ColumnSpec[]):
   if (writer.kind === "parquet" || writer.kind === "arrow") {
     const { fields, planned: own = [] } = writer;
     const others = planned
+      .map(withStoredIntegers)
       .filter(({ name }) => !own.some((column) => column.name === name))
       .map((column) =>
         leavesOf(column).some(({ type }) => type === "date") ? { ...column, isPlanned: true } : column,

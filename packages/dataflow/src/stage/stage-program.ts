@@ -26,7 +26,7 @@ import { typedWriter, withAllFields } from "../program/typed-writer.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import { readPairs } from "../segment/read-pairs.js";
 import type { Shuffle } from "../shuffle-spec.js";
-import { watchedReader, withCopiedDays } from "./guessed-json.js";
+import { copyingWriter, watchedReader } from "./guessed-json.js";
 import { operatorOf } from "./known-operators.js";
 import { canSelect } from "./selection.js";
 import { type GivenValues, StageChain } from "./stage-chain.js";
@@ -120,7 +120,7 @@ function outputsOf(work: StageWork, { pipeline, stage }: Place): Program["output
     rows: work.outputs.map((output) => {
       const schema = pipeline.steps[output.of]?.schema;
       const writer = typedWriter(
-        withAllFields(withCopiedDays(pipeline, output), pipeline.steps[output.of]!),
+        withAllFields(copyingWriter(pipeline, output), pipeline.steps[output.of]!),
         columnsOfStep(pipeline, output.of),
       );
       return { ...output, writer, ...(schema && { fields: [...schema.keys()] }) };

@@ -54,7 +54,7 @@ export function columnJudge({ kind, guessed }: ReaderSpec): NonNullable<ReaderWa
 }
 
 /** A new name often extends the old one, as `amount_eur` does. */
-function resemblesOne(field: string, names: readonly string[]): boolean {
+export function resemblesOne(field: string, names: readonly string[]): boolean {
   const wordsOf = (name: string): string =>
     ` ${name.replace(/(?<=[a-z])(?=[A-Z])|[\W_]+/g, " ").toLowerCase()} `;
   const isPart = (a: string, b: string): boolean => a.length > 3 && wordsOf(b).includes(wordsOf(a));

@@ -7,13 +7,14 @@ import {
   isErrorObject,
   isExactTime,
   type Warn,
+  withStoredIntegers,
 } from "@fanfold/job";
 import { type RecordBatch, rowsOf } from "@fanfold/records";
 import { inputName } from "@fanfold/stores";
 import type { AsText, Conversion } from "../values/stored-values.js";
 import { AbsentParts } from "./absent-parts.js";
 import { ColumnNames } from "./column-names.js";
-import { absentToWarnOf, seenColumns } from "./optional-columns.js";
+import { absentToWarnOf, resemblesOne, seenColumns } from "./optional-columns.js";
 import type { StoredPart } from "./stored-parts.js";
 import { type BulkConversion, ColumnsBatch, type StoredCells, TableColumn } from "./table-columns.js";
 import type { TableSpec } from "./table-schema.js";
@@ -30,6 +31,8 @@ export interface StoredType {
   readonly isNull?: boolean;
   /** False only if the file's metadata proves that there are no nulls. */
   readonly hasNulls: boolean;
+  /** Whether a 64-bit integer in it is too large for a number; undefined if the file's metadata does not tell. */
+  readonly hasLargeIntegers?: boolean | undefined;
 }
 
 /** A column as it is stored in a file. */
@@ -86,7 +89,11 @@ export class TableRows {
     this.#spec = spec;
     this.#path = table.path;
     this.names = new ColumnNames(table.columns.map(({ name }) => name));
-    const all = spec.fields === undefined ? this.#all(table, warn) : this.#declared(spec.fields, table, warn);
+    // A large integer does no harm in a guessed column that no step uses.
+    const fields = spec.fields?.map((field) =>
+      table.reads?.includes(field.name) === false ? withStoredIntegers(field) : field,
+    );
+    const all = fields === undefined ? this.#all(table, warn) : this.#declared(fields, table, warn);
     // If a requested field is not in the file, rows keep all fields, so that the error can list them.
     const reads = table.reads?.every((name) => all.some((column) => column.name === name))
       ? table.reads
@@ -96,7 +103,7 @@ export class TableRows {
     // A column that no step uses is still read if one of its values could make a record malformed.
     this.#columns = all.filter(
       ({ name, index }, place) =>
-        this.#isRead(name) || table.columns[index]?.isValid?.(spec.fields?.[place]) !== true,
+        this.#isRead(name) || table.columns[index]?.isValid?.(fields?.[place]) !== true,
     );
   }
 
@@ -196,12 +203,19 @@ export class TableRows {
     const missed = (hasRows ? absentToWarnOf(warn, seenColumns(fields, names.names, absent)) : []).filter(
       (name) => !("guessed" in this.#spec) || reads?.includes(name) !== false,
     );
-    if (missed.length > 0) {
-      const which = missed.map((name) => `"${name}"`).join(" or ");
+    // A column that all guessed files have cannot be the new name of another.
+    const others = names.names.filter(
+      (name) => fields.find((field) => field.name === name)?.isOptional !== false,
+    );
+    for (const name of missed) {
+      const renamed = others.find((other) => resemblesOne(name, [other]));
       warn({
-        code: "COLUMN_MISSING",
-        topic: `fields ${which}`,
-        text: `undefined in all rows: there is no column ${which}; the columns are ${names}`,
+        code: renamed === undefined ? "COLUMN_ADDED" : "COLUMN_MISSING",
+        topic: `fields "${name}"`,
+        text:
+          renamed === undefined
+            ? `there is no column "${name}", so that field is undefined in these rows; the columns are ${names}`
+            : `there is no column "${name}", but "${renamed}", which may be its other name; correct the field's name, or read these files as an input of their own and rename() it`,
       });
     }
     const parts = new AbsentParts(hasRows ? fields : []);
@@ -213,7 +227,7 @@ export class TableRows {
       warn({
         code: "COLUMN_MISSING",
         topic: "parts",
-        text: `undefined in all rows: there is ${problems.join("; and ")}`,
+        text: `there is ${problems.join("; and ")}; correct the name in the declaration`,
       });
     return fields.map((field) => {
       const index = names.indexOf(field.name);
@@ -253,9 +267,9 @@ function withMixWarning(
     if (hasWarned || typeof value !== "bigint") return value;
     hasWarned = true;
     warn({
-      code: "TYPES_MIXED",
+      code: "DATA_UNUSUAL",
       topic: "bigints",
-      text: `the column ${column} gives bigints from 2^53 on and numbers below, which cannot be added or sorted together; declare it: ${kind}({ fields: { ${column}: "bigint" } })`,
+      text: `the column ${column} gives bigints from 2^53 on and numbers below, which + cannot add; for one type, declare it: ${kind}({ fields: { ${column}: "bigint" } })`,
     });
     return value;
   };

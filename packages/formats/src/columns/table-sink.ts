@@ -258,7 +258,7 @@ function warnOfNulls(spec: TableSpec, name: string): void {
 
 function warnOfMix(spec: TableSpec, name: string): void {
   const message = `the column "${name}" has numbers and bigints and is written as 64-bit integers, but a file with only numbers in it gets doubles; declare it as "bigint" with ${spec.kind}({ ${declaringOption(spec)} })`;
-  if (!spec.notesSchema) warnOnce(spec, { code: "TYPES_MIXED", topic: `mix ${name}`, text: message });
+  if (!spec.notesSchema) warnOnce(spec, { code: "OUTPUT_FORM", topic: `mix ${name}`, text: message });
 }
 
 const nothing: Buffer = Buffer.alloc(0);

@@ -8,7 +8,14 @@
 
 import { basename, dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { type ColumnSpec, FanfoldError, isSwitchedOff, type WriterSpec, warnJob } from "@fanfold/job";
+import {
+  type ColumnSpec,
+  FanfoldError,
+  isSwitchedOff,
+  reportColumns,
+  type WriterSpec,
+  warnJob,
+} from "@fanfold/job";
 import {
   BatchEncoder,
   type Column,
@@ -220,11 +227,7 @@ export class FolderSink implements RecordSink {
     }
     this.#rows.close();
     this.#memory.close();
-    for (const name of this.hasNothing ? [] : this.#unseen)
-      warnJob({
-        code: "FIELD_MISSING",
-        text: `inFolders: no row of this task has a field "${name}", so all are in the folder ${folderName(name, null)}`,
-      });
+    if (!this.hasNothing) this.#reportFields();
     this.#summary = await this.#list?.close();
     if (this.#header !== undefined) noteHeader(this.#summary!.path, this.#writer, this.#header);
     if (this.#summary === undefined || this.#schema === undefined) return;
@@ -235,6 +238,16 @@ export class FolderSink implements RecordSink {
         text: `inFolders: a column has values of different types, so the files have different schemas, and other programs may refuse them; declare it with ${spec.kind}({ ${declaringOption(spec)} })`,
       });
     else if (spec.notesSchema) noteSchema(this.#summary.path, spec, columnTypes);
+  }
+
+  /** Leaves the warning to the stage if there is one, because the rows of other tasks may have the field. */
+  #reportFields(): void {
+    const [names, absent] = [this.#names, [...this.#unseen]];
+    const present = names.filter((name) => !absent.includes(name));
+    const unusedText = (name: string): string =>
+      `inFolders: no row has a field "${name}", so all would be in the folder ${folderName(name, null)}; correct its name`;
+    if (reportColumns({ kind: "inFolders", names, present, absent, unusedText })) return;
+    for (const name of absent) warnJob({ code: "FIELD_MISSING", text: unusedText(name) });
   }
 
   get hasNothing(): boolean {

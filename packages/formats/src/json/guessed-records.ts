@@ -1,5 +1,5 @@
 /** Reads JSON objects whose fields were guessed. Whole rows also get the fields that the sample did not have. */
-import { type FieldSpec, type GuessedSpec, ownField } from "@fanfold/job";
+import { type FieldSpec, type GuessedSpec, setField } from "@fanfold/job";
 import { objectMaker } from "../columns/record-makers.js";
 import { quotedStart } from "../quoted-start.js";
 import type { ReadSession } from "../text/block-batch.js";
@@ -14,7 +14,6 @@ import {
   projectingParser,
   rounded,
 } from "./json-lines.js";
-import { rewriteOf } from "./rewritten-values.js";
 
 interface GuessedJson {
   readonly fields: readonly FieldSpec[];
@@ -54,9 +53,13 @@ export function guessedParser(
       const field = sampled[n];
       cells[n] = field ? values.convert(cells[n], field, problem) : declared.shift();
     }
-    const row = make(cells) as Record<string, unknown>;
+    const isAbsent = (n: number): boolean =>
+      sampled[n] !== undefined && cells[n] === undefined && !Object.hasOwn(record, fields[n]!.name);
+    const isSparse = guessed.copied?.keepsAbsence === true && sampled.some((_, n) => isAbsent(n));
+    const row = (isSparse ? {} : make(cells)) as Record<string, unknown>;
+    if (isSparse)
+      for (const [n, { name }] of fields.entries()) if (!isAbsent(n)) setField(row, name, cells[n]);
     if (isWhole) values.addLateFields(record, row);
-    if (isWhole && guessed.copied) reportRewrite(record, row, guessed.copied);
     return row;
   };
   const bigints = bigintsFor(all);
@@ -67,13 +70,4 @@ export function guessedParser(
     (field): FieldSpec => (guessed.empty?.includes(field.name) ? { ...field, type: "any" } : field),
   );
   return projectingParser({ fields: typed, project, bigints, isWhole }, session);
-}
-
-function reportRewrite(record: object, row: object, copied: NonNullable<GuessedSpec["copied"]>): void {
-  for (const name of copied.names) {
-    const difference = rewriteOf(ownField(record, name), ownField(row, name));
-    if (difference === undefined) continue;
-    copied.onRewrite(row, name + difference);
-    return;
-  }
 }

@@ -13,6 +13,7 @@ import {
   nestingOf,
   ownField,
   setField,
+  type WarningCode,
   warnJob,
   withGuessCalls,
 } from "@fanfold/job";
@@ -35,6 +36,8 @@ export class GuessedValues {
   readonly #sampled: ReadonlyMap<string, ColumnSpec>;
   readonly #names: ReadonlySet<string>;
   readonly #empty: ReadonlySet<string>;
+  /** Whether a field is in a row just if it is in the record. A JSON output writes `undefined` as `null`. */
+  readonly #keepsAbsence: boolean;
   /** The late fields whose first text has been examined. If that is no date, the field would not have had Dates. */
   readonly #examined = new Set<string>();
 
@@ -43,6 +46,7 @@ export class GuessedValues {
     this.#sampled = new Map(guessed.sampled!.map((field) => [field.name, field]));
     this.#names = new Set(guessed.names);
     this.#empty = new Set(guessed.empty);
+    this.#keepsAbsence = guessed.copied?.keepsAbsence === true;
   }
 
   /** Returns the type of a field in the sample; undefined if the user has declared it. */
@@ -69,7 +73,7 @@ export class GuessedValues {
   /** Copies the fields that the sample did not have from a parsed record to its row. */
   addLateFields(record: Readonly<Fields>, row: Fields): void {
     for (const name in record)
-      if (!this.#names.has(name) && record[name] !== null)
+      if (!this.#names.has(name) && (record[name] !== null || this.#keepsAbsence))
         setField(row, name, this.#late(record[name], name, name));
   }
 
@@ -86,9 +90,10 @@ export class GuessedValues {
     if (nested.kind === "struct" && isFields(value)) {
       const struct: Fields = {};
       for (const [key, inner] of nested.fields)
-        setField(struct, key, this.#part(ownField(value, key), inner, field, problem));
+        if (!this.#keepsAbsence || Object.hasOwn(value, key))
+          setField(struct, key, this.#part(ownField(value, key), inner, field, problem));
       for (const key in value)
-        if (!Object.hasOwn(struct, key) && value[key] !== null)
+        if (!Object.hasOwn(struct, key) && (value[key] !== null || this.#keepsAbsence))
           setField(struct, key, this.#late(value[key], `${part.name}.${key}`, field));
       return struct;
     }
@@ -100,8 +105,9 @@ export class GuessedValues {
     const { name, type } = part;
     if (isDateType(type)) {
       const date = typeof value === "string" && guessedDateValue(value, part);
-      if (date) return date;
-      throw problem(misfit(value, name, "Dates", dateCalls(value, part, field)));
+      if (!date) throw problem(misfit(value, name, "Dates", dateCalls(value, part, field)));
+      this.#guessed.copied?.onTime(date, value, field);
+      return date;
     }
     if (type === "bigint" && wholeNumberOf(value) === undefined)
       throw problem(misfit(value, name, "bigints", callFor(field, "json?")));
@@ -148,13 +154,16 @@ export class GuessedValues {
       name === field
         ? `To convert the field, use ${guessCall(options)}`
         : `Declare its parts, or keep all of them as they are with ${callFor(field, "json?")}`;
-    this.#warn(name, `has no value in the first rows, so ${shown(value)} ${effect}. ${advice}`);
+    // A text is never before or after a Date.
+    const code =
+      typeof value === "string" && this.#guessed.compared?.includes(field) ? "TYPES_MIXED" : "DATA_UNUSUAL";
+    this.#warn(name, `has no value in the first rows, so ${shown(value)} ${effect}. ${advice}`, code);
   }
 
-  #warn(name: string, text: string): void {
+  #warn(name: string, text: string, code: WarningCode = "DATA_UNUSUAL"): void {
     if (isFirstWarning(this.#guessed, name))
       warnJob({
-        code: "TYPES_MIXED",
+        code,
         topic: `late values of ${name}`,
         text: withGuessCalls(`the field ${JSON.stringify(name)} ${text}`, this.#guessed.given),
       });

@@ -23,10 +23,9 @@ export class JsonLinesSink implements RecordSink {
   #slowRows = 0;
   readonly #jsonOf: (value: unknown) => string;
 
-  /** @param bigints with `"number"`, the fast writers are not used, because they quote bigints */
-  constructor(to: string | Outlet, dates?: DateColumns, compress?: Compress, bigints?: "number") {
+  constructor(to: string | Outlet, dates?: DateColumns, compress?: Compress, bigints?: "number" | "string") {
     this.#jsonOf = bigints === "number" ? jsonColumnText : jsonTextOf;
-    if ((dates ?? bigints) === undefined) this.kernelLines = "jsonLines";
+    if (dates === undefined && bigints !== "number") this.kernelLines = "jsonLines";
     if (dates !== undefined) this.#dates = new DateWriter("jsonLines", dates);
     this.#file = new OutputFile(to, compress);
   }
@@ -60,11 +59,13 @@ export class JsonLinesSink implements RecordSink {
   }
 
   #writerFor(names: readonly string[]): LineWriter | undefined {
-    if (names.length === 0 || this.#jsonOf !== jsonTextOf || isSwitchedOff("generated-code"))
-      return undefined;
+    if (names.length === 0 || isSwitchedOff("generated-code")) return undefined;
     if (!isDeepStrictEqual(this.#lines?.names, names)) {
       this.#lines?.writer.flush();
-      this.#lines = { names, writer: new LineWriter(this.#file, lineFormat(names, this.#dates)) };
+      this.#lines = {
+        names,
+        writer: new LineWriter(this.#file, lineFormat(names, this.#dates, this.#jsonOf === jsonTextOf)),
+      };
     }
     return this.#lines!.writer;
   }
@@ -109,16 +110,21 @@ function isFlat(value: unknown): boolean {
   return typeof value !== "object" || value === null || isDateObject(value) || isByteArray(value);
 }
 
-function lineFormat(names: readonly string[], dates: DateWriter | undefined): LineFormat {
+function lineFormat(
+  names: readonly string[],
+  dates: DateWriter | undefined,
+  quotesBigints: boolean,
+): LineFormat {
+  const jsonOf = quotesBigints ? jsonFieldText : jsonColumnText;
   return {
     names,
     frame: [...names.map((name, n) => `${n === 0 ? "{" : ","}${JSON.stringify(name)}:`), "}\n"],
     special: '"\\',
     quotesStrings: true,
     refusesEmpty: false,
-    nestsJson: true,
+    nestsJson: quotesBigints,
     isOrdinary: () => true,
     forms: dates && names.map((name) => dates.formOf(name)),
-    textOf: (value, field) => jsonFieldText(dates ? dates.jsonOf(value, names[field]!) : value),
+    textOf: (value, field) => jsonOf(dates ? dates.jsonOf(value, names[field]!) : value),
   };
 }

@@ -1,15 +1,32 @@
 /** Determines the type with which a job would declare a Parquet column. */
+
 import { exactTypeOf } from "@fanfold/job";
 import type { FileMetaData, SchemaElement, SchemaTree } from "hyparquet";
 import { listOf, type StoredPart, storedPart } from "../columns/stored-parts.js";
 import type { StoredType } from "../columns/table-rows.js";
+import { leavesIn } from "./chosen-leaves.js";
 import { isFlat, meaningOf, scaleOf, unitOf } from "./parquet-values.js";
 
 export function storedTypeOf(tree: SchemaTree, metadata: FileMetaData): StoredType {
-  const own = plainTypeOf(tree, metadata);
+  const own = { ...plainTypeOf(tree, metadata), hasLargeIntegers: hasLargeIntegers(tree, metadata) };
   const nested = own.declared === "any" ? nestedTypeOf(tree, metadata) : undefined;
   if (nested === undefined || nested.type === "any") return own;
   return { ...own, nested, hasNulls: mayBeNull(tree, metadata) };
+}
+
+function hasLargeIntegers(tree: SchemaTree, { row_groups: groups }: FileMetaData): boolean | undefined {
+  const paths = leavesIn(tree).flatMap(({ element, path }) =>
+    leafType(element) === "bigint" ? path.join("\0") : [],
+  );
+  if (paths.length === 0) return false;
+  const bounds = groups
+    .flatMap(({ columns }) => columns)
+    .filter(
+      ({ meta_data: chunk }) => chunk?.type === "INT64" && paths.includes(chunk.path_in_schema.join("\0")),
+    )
+    .flatMap(({ meta_data: chunk }) => [chunk!.statistics?.min_value, chunk!.statistics?.max_value]);
+  if (bounds.some((bound) => typeof bound === "bigint" && !Number.isSafeInteger(Number(bound)))) return true;
+  return bounds.every((bound) => typeof bound === "bigint") ? false : undefined;
 }
 
 /** Maps, variants and the legacy layouts of lists have the type `any`. */

@@ -7,6 +7,7 @@ import {
   dateField,
   decimalField,
   type FieldSpec,
+  guessCall,
   isByteArray,
   isDateObject,
   isDateType,
@@ -69,8 +70,12 @@ function typedValue(value: unknown, column: ColumnSpec): unknown {
   if (type === "number" && typeof value === "string" && typed !== undefined) warnIfRounded(value, column);
   if (typed !== undefined) return isDateType(type) ? dateField(typed as Date, column) : typed;
   const isTooLong = type === "number" && typeof value === "bigint";
+  const call =
+    column.isInt64 && !/[.[]/.test(column.name) && !column.elements
+      ? `, with ${guessCall({ fields: { [column.name]: "bigint?" } })}`
+      : "";
   const advice = isTooLong
-    ? ', which a number cannot hold: declare it as "bigint"'
+    ? `, which a number cannot hold: declare it as "bigint"${call}`
     : `, not of type "${scalarTypeText(column)}"`;
   throw new Error(`has ${shown(value)}${advice}`);
 }

@@ -265,7 +265,7 @@ export type WriterSpec = InFolders & {
     | ArrowSpec
     | { readonly kind: "fixedRecords"; readonly bytes: number }
     | { readonly kind: "textLines" }
-    | { readonly kind: "jsonLines"; readonly dates?: DateColumns; readonly bigints?: "number" }
+    | { readonly kind: "jsonLines"; readonly dates?: DateColumns; readonly bigints?: "number" | "string" }
     | CsvWriterSpec
     | XlsxWriterSpec
   );
@@ -321,8 +321,10 @@ export interface GuessedSpec {
   readonly sheets?: readonly string[];
   /** Set if the rows go to the program, so that no writer changes them. */
   readonly isUnsaved?: true;
-  /** Set by a task if these fields go from JSON to JSON. The reader reports the rows that will differ from their input. */
-  readonly copied?: { readonly names: readonly string[]; onRewrite(row: object, difference: string): void };
+  /** Set by a task if rows go from JSON to JSON. The reader reports the text of each time, and may leave absent fields out. */
+  readonly copied?: { readonly keepsAbsence: boolean; onTime(time: Date, text: string, field: string): void };
+  /** Set by a task: the fields that a function orders or subtracts. */
+  readonly compared?: readonly string[];
 }
 
 /** Whether rows may have fields that the reader does not list, because the sample lacked them. */

@@ -23,7 +23,7 @@ export interface JsonLinesOptions extends TextOptions, DateOptions, CompressionO
    * `JSON.parse`.
    */
   readonly longNumbers?: "exact" | "round";
-  /** Writing: with `"number"`, a bigint is a JSON number. Default: `"string"`, because many programs round long numbers. */
+  /** Writing: with `"number"`, a bigint is a JSON number. Default: `"string"`, because many programs round long numbers, except in a copy of JSON. */
   readonly bigints?: "string" | "number";
 }
 
@@ -79,7 +79,7 @@ export function jsonLines(
       kind: "jsonLines",
       ...compressionPart("jsonLines", options),
       ...(dates === undefined ? {} : { dates }),
-      ...(options.bigints === "number" && { bigints: "number" }),
+      ...(options.bigints && { bigints: options.bigints }),
     },
   };
 }

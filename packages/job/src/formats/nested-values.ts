@@ -75,7 +75,7 @@ export function nestedValue(
     return rules.map?.(entries, part) ?? Object.fromEntries(entries);
   }
   const fields: Record<string, unknown> = {};
-  for (const [key, field] of nested.fields) setField(fields, key, inner(key, ownField(value!, key), field));
+  for (const [key, field] of nested.fields) if (!rules.keepsOthers || Object.hasOwn(value!, key)) setField(fields, key, inner(key, ownField(value!, key), field));
   const hasOthers = rules.keepsOthers && Object.keys(value!).some((key) => !Object.hasOwn(fields, key));
   return hasOthers ? { ...value, ...fields } : fields;
 }
@@ -148,4 +148,9 @@ export function withNumbersAsText(text: string): Record<string, unknown> {
 /** Returns the part of a value that `keys` lead to. It must exist. */
 export function partAt(value: unknown, keys: readonly string[]): unknown {
   return keys.reduce((outer, key) => ownField(outer as object, key), value);
+}
+
+/** Returns a type in which the 64-bit integers that a guess reads as numbers have their stored type. */
+export function withStoredIntegers(spec: ColumnSpec): ColumnSpec {
+  return withLeaves(spec, ({ isInt64, ...leaf }) => (isInt64 ? { ...leaf, type: "bigint" } : leaf));
 }

@@ -259,6 +259,8 @@ export interface ColumnSpec {
   readonly isTemporal?: true;
   /** The zone of the times that a text has without an offset. Default: UTC. It does not apply to a `date`. */
   readonly timeZone?: string;
+  /** Set if a guess reads 64-bit integers as the type `number`. Writers store them as integers again. */
+  readonly isInt64?: true;
   /** Present for a nested type, except an array of scalars. `type` is then `any`. */
   readonly nested?: NestedSpec;
   /**

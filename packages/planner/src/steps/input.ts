@@ -30,18 +30,21 @@ export const input: StepKind<InputStep> = {
     const fields =
       schema === undefined || !("fields" in reader) ? [] : (reader.fields as readonly ColumnSpec[]);
     const sampled = "guessed" in reader && fields.length > 0 ? (reader.guessed.sampled ?? []) : [];
-    return [...fields, ...sampled].map(({ name, type, elements, nested, isDecimal, isTemporal, minimum }) => [
-      name,
-      type === "any"
-        ? nested && { type, nested, ...(minimum && { minimum }) }
-        : {
-            type,
-            ...(elements && { elements }),
-            ...(isDecimal && { isDecimal }),
-            ...(isTemporal && { isTemporal }),
-            ...(minimum && { minimum }),
-          },
-    ]);
+    return [...fields, ...sampled].map(
+      ({ name, type, elements, nested, isDecimal, isTemporal, isInt64, minimum }) => [
+        name,
+        type === "any"
+          ? nested && { type, nested, ...(minimum && { minimum }) }
+          : {
+              type,
+              ...(elements && { elements }),
+              ...(isDecimal && { isDecimal }),
+              ...(isTemporal && { isTemporal }),
+              ...(isInt64 && { isInt64 }),
+              ...(minimum && { minimum }),
+            },
+      ],
+    );
   },
   size: undefined,
   keepsGroups: undefined,

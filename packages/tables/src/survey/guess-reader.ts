@@ -12,6 +12,7 @@ import {
   withoutQuery,
 } from "@fanfold/job";
 import { textOf, warning } from "./notes.js";
+import { withSmallIntegers } from "./small-integers.js";
 import { type FieldGuess, noValueNote, readerOf, type Survey, withDates } from "./survey.js";
 import { surveyInput } from "./survey-input.js";
 
@@ -31,7 +32,7 @@ export interface SkipLimits {
   readonly skipBadFiles?: number | undefined;
 }
 
-/** Returns the reader that `fanfold schema` prints, but with all times as Dates, and with room for later rows. @throws what a job would throw for these files; `INPUT_UNSUPPORTED` for mixed formats */
+/** Returns the reader that `fanfold schema` prints, but with all times as Dates, small integers as numbers, and with room for later rows. @throws what a job would throw for these files; `INPUT_UNSUPPORTED` for mixed formats */
 export async function guessReader(
   inputs: readonly string[],
   { skipBadRecords, skipBadFiles }: SkipLimits,
@@ -65,7 +66,7 @@ export async function guessReader(
   }));
   return {
     reader: {
-      ...openReader(survey, given),
+      ...(await withSmallIntegers(openReader(survey, given), survey)),
       ...(survey.omitsDocs && { omitsDocs: true }),
     },
     guesses: warnings,

@@ -1,15 +1,14 @@
 /** Finds the fields of JSON records. Only values that are present cost time, however many names there are. */
 
-import { beginningOf, guessedNesting, isFields, listOf } from "@fanfold/formats";
-import { decimalDigitsMax, declaredFieldsMax, FanfoldError, guessCall, type InputRange } from "@fanfold/job";
+import { guessedNesting, isFields, listOf } from "@fanfold/formats";
+import { declaredFieldsMax, FanfoldError, guessCall, type InputRange } from "@fanfold/job";
 import { fieldOf } from "./cell-types.js";
 import { type DateOrder, dateOrderOf, dateTypeOf, givenDateTypeOf } from "./date-types.js";
 import { innerRowsNotes } from "./inner-rows.js";
-import { asText, noted, reworded, warning } from "./notes.js";
-import { integerTypeOf, isRounded } from "./number-types.js";
+import { asText, noted, reworded } from "./notes.js";
+import { integerTypeOf } from "./number-types.js";
 import { withProvenFields } from "./proven-fields.js";
 import {
-  declarationOf,
   type FieldGuess,
   type Findings,
   noValueNote,
@@ -34,12 +33,11 @@ export async function surveyJson(
   );
   const context = {
     order: { ...order, given: options["dateFormat"] as DateOrder["given"] },
-    rounded: await roundedNumbers(files),
     rows: records.length,
     depth: 0,
   };
   const fields = columns.map(([field, found]) =>
-    withExactCall(fieldFrom(field, found, records.length, { ...context, field })),
+    fieldFrom(field, found, records.length, { ...context, field }),
   );
   const isOneDocument =
     files.length === 1 &&
@@ -91,7 +89,6 @@ type Columns = readonly (readonly [name: string, found: Found])[];
 
 interface Context {
   readonly order: DateOrder;
-  readonly rounded: ReadonlyMap<unknown, string>;
   readonly rows: number;
   /** The field of the record that the values are part of. */
   readonly field: string;
@@ -161,10 +158,7 @@ function guessOf(found: Found, context: Context): TypeGuess {
   if (values.every((value) => typeof value === "boolean")) return { type: "boolean" };
   if (areTexts(values)) return typeOfTexts(values, context);
   return (
-    typeOfNumbers(values, context) ?? {
-      type: "json",
-      ...noted(warning("TYPES_MIXED", "its values have different types, or are deeply nested")),
-    }
+    typeOfNumbers(values) ?? { type: "json", note: "its values have different types, or are deeply nested" }
   );
 }
 
@@ -183,71 +177,10 @@ function typeOfTexts(texts: readonly string[], { order, field, depth }: Context)
   return { ...guess, ...reworded(guess, (text) => text.replace(asText(undefined), () => advice)) };
 }
 
-function typeOfNumbers(values: readonly unknown[], { rounded }: Context): TypeGuess | undefined {
-  const inexact = rounded.size === 0 ? undefined : values.find((value) => rounded.has(value));
+function typeOfNumbers(values: readonly unknown[]): TypeGuess | undefined {
   // A parsed value does not show whether it was an id or a double such as 4.2e17. `withProvenJson` finds out.
   const isWhole = (value: unknown): boolean =>
     typeof value === "bigint" || (Number.isInteger(value) && Math.abs(value as number) < 2 ** 64);
-  if (inexact === undefined && values.every(isWhole)) return { type: integerTypeOf(values.map(Number)) };
-  if (!values.every((value) => typeof value === "number")) return undefined;
-  if (inexact === undefined) return { type: "number" };
-  const exact = decimalFor(values.map((value) => rounded.get(value) ?? String(value)));
-  const note = `"${rounded.get(inexact)}" is rounded`;
-  return {
-    type: "number",
-    ...noted(
-      warning(
-        "PRECISION_LOST",
-        `${note}${exact === undefined ? ", and too long for a decimal" : `; ${exact} keeps all digits`}`,
-      ),
-    ),
-  };
-}
-
-/** Returns the type of decimal that holds all these numbers, if there is one. */
-function decimalFor(numbers: readonly string[]): string | undefined {
-  let [whole, scale] = [0, 0];
-  for (const number of numbers) {
-    const [, before, after = "", exponent = 0] = /(\d+)(?:\.(\d+))?(?:e(.+))?/i.exec(number) ?? [];
-    if (before === undefined) return undefined;
-    whole = Math.max(whole, before.length + Number(exponent));
-    scale = Math.max(scale, after.length - Number(exponent));
-  }
-  return whole + scale > decimalDigitsMax ? undefined : `decimal(${decimalDigitsMax},${scale})`;
-}
-
-const exactAdvice = /(decimal\([\d,]+\)) keeps all digits/;
-
-/** Adds a call to the notes about rounded numbers. It declares the whole field, because a part cannot be declared alone. */
-function withExactCall(field: FieldGuess): FieldGuess {
-  const exact = ({ type, parts, ...part }: FieldGuess): FieldGuess => ({
-    ...part,
-    type: type
-      .replace(/^(?:number|int32)/, exactAdvice.exec(part.note ?? "")?.[1] ?? "number")
-      .replace(/\??$/, "?"),
-    ...(parts && { parts: parts.map(exact) }),
-  });
-  const advice = (text: string): string =>
-    `${text}: use ${guessCall({ fields: { [field.name]: declarationOf(exact(field)) } })}`;
-  const advised = ({ parts, ...part }: FieldGuess): FieldGuess => ({
-    ...part,
-    ...reworded(part, (text) => text.replace(exactAdvice, advice)),
-    ...(parts && { parts: parts.map(advised) }),
-  });
-  return advised(field);
-}
-
-/** How much of each file is searched for numbers with too many digits. */
-const searchedBytes: number = 2 * 1024 * 1024;
-
-/** Returns the texts of the fractions that parsing rounds, by their rounded values. */
-async function roundedNumbers(files: readonly InputRange[]): Promise<ReadonlyMap<unknown, string>> {
-  const rounded = new Map<unknown, string>();
-  for (const file of files) {
-    const text = (await beginningOf(file, Math.ceil(searchedBytes / files.length))).toString("latin1");
-    for (const [, number = ""] of text.matchAll(/[:\s](-?[\d.]{17,}(?:[eE][+-]?\d+)?)/g))
-      if (number.includes(".") && String(Number(number)) !== number && isRounded(number))
-        rounded.set(Number(number), number);
-  }
-  return rounded;
+  if (values.every(isWhole)) return { type: integerTypeOf(values.map(Number)) };
+  return values.every((value) => typeof value === "number") ? { type: "number" } : undefined;
 }

@@ -17,9 +17,11 @@ export async function surveyTable(
   for await (const file of filesToLookInto(reader, files)) looks.push(await lookIntoFile(reader, file));
   const fields = fieldNamesOf(looks.map(({ columns }) => columns!)).map((name) => {
     const types = looks.flatMap((look) => look.types![look.columns!.indexOf(name)] ?? []);
+    const sizes = types.map((type) => type.hasLargeIntegers);
+    const isKnown = sizes.includes(true) || !sizes.includes(undefined);
     return fieldOf(
       name,
-      commonType(types),
+      { ...commonType(types), ...(isKnown && { hasLargeIntegers: sizes.includes(true) }) },
       types.length < files.length || types.some(({ hasNulls }) => hasNulls),
     );
   });

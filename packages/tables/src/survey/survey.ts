@@ -38,6 +38,8 @@ export interface FieldGuess extends Noted {
   /** Set if the field has maps, which `type` reads as any value. Printed code has this form, because it can also write them. */
   readonly withMaps?: FieldGuess;
   readonly dateFormat?: string;
+  /** Whether a 64-bit integer in it is too large for a number, if the statistics of the files tell. */
+  readonly hasLargeIntegers?: boolean;
   /** The user's own declaration, which replaces the guess. */
   readonly declared?: unknown;
 }
