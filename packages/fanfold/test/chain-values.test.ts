@@ -109,7 +109,7 @@ it("does not silently take unreadable objects for equal", async () => {
       .toArray({ failOnWarnings: false, onWarning: (text) => warnings.push(text) });
   await expect(counted([new WeakMap()])).rejects.toThrow("an instance of WeakMap");
   expect(await counted([1, 2].map((id) => ({ id, cache: new WeakMap() })))).toEqual([2]);
-  expect(warnings).toEqual([expect.stringContaining("an instance of WeakMap")]);
+  expect(warnings).toEqual([expect.stringContaining("An instance of WeakMap")]);
 });
 
 it("warns about a lost exact time only if it is written as an integer", async () => {

@@ -68,10 +68,13 @@ export class UnusedColumns {
     // A column that is declared as optional may be empty, unless the rows have its name in another spelling.
     const isMistake = (name: string): boolean =>
       fields === undefined || this.#seen.size === 0 || resemblesOne(name, others);
-    const absent = this.#unused.map((index) => names[index]!).filter(isMistake);
+    const unused = this.#unused.map((index) => names[index]!);
+    const absent = unused.filter(isMistake);
+    // A report without absent columns would vouch for all of them.
+    if (absent.length === 0 && unused.length > 0) return;
     // A required column is in all files.
     const optional = fields?.filter(({ isOptional }) => isOptional).map(({ name }) => name) ?? names;
-    const present = optional.filter((name) => !absent.includes(name));
+    const present = optional.filter((name) => !unused.includes(name));
     const unusedText = (name: string): string => `${kind}: ${unusedMessage(name, "all files")}`;
     if (reportColumns({ kind, names, present, absent, unusedText })) return;
     for (const name of absent)
