@@ -73,7 +73,7 @@ describe("a table that is saved", () => {
   ])("%s gets a reader for the same rows", async (_how, content) => {
     const { rows, text } = await pasted(saved(content));
     expect(rows).toEqual(sales);
-    expect(text).not.toMatch(/is read as/);
+    expect(text).not.toMatch(/CHECK/);
   });
 
   it("without a header keeps its first row", async () => {
@@ -84,18 +84,19 @@ describe("a table that is saved", () => {
   it("with ambiguous values gets both meanings as comments", async () => {
     const { text } = await pasted(saved("day;n;land;m\n03/04/2026;1.234;NA;NA\n05/06/2026;5.678;DE;1\n"));
     expect(text).toContain(
-      '"03/04/2026" is read as 2026-04-03; if it is 2026-03-04, use guess({ dateFormat: { day: "M/d/yyyy" } })',
+      '"03/04/2026" may be 2026-03-04 or 2026-04-03; use guess({ dateFormat: { day: "M/d/yyyy" } })',
     );
-    expect(text).toContain('"1.234" is read as 1234; if it is 1.234, use guess({ decimal: "." })');
-    expect(text).toMatch(/land: "string\?", .*"NA" is read as missing/);
+    expect(text).toContain('"1.234" may be 1.234 or 1234; use guess({ decimal: "." })');
+    expect(text).toMatch(/land: "string", .*"NA" stays text/);
   });
 
-  it("keeps addresses and phone numbers as text, and says which numbers are rounded", async () => {
-    const { rows, text } = await pasted(
+  it("keeps addresses, phone numbers and amounts beyond the range of a number as text", async () => {
+    const { rows } = await pasted(
       saved("ip;phone;exact;third\n172.217.168.110;+6831234;98765432109876543,21;0,33333333333333331\n"),
     );
-    expect(rows).toMatchObject([{ ip: "172.217.168.110", phone: "+6831234", third: 1 / 3 }]);
-    expect(text.match(/\w+(?=: "number",.*is rounded)/g)).toEqual(["exact"]);
+    expect(rows).toMatchObject([
+      { ip: "172.217.168.110", phone: "+6831234", exact: "98765432109876543,21", third: 1 / 3 },
+    ]);
   });
 
   it("in files with different conventions gets a comment for the ambiguous one", async () => {
@@ -104,7 +105,7 @@ describe("a table that is saved", () => {
     writeFileSync(join(folder, "a.csv"), "item;kg\nx;0,75\n");
     writeFileSync(join(folder, "b.csv"), "item,kg\ny,3.125\n");
     const lines = readerLines(await surveyInput([folder])).join("\n");
-    expect(lines).toContain('"3.125" is read as 3125; if it is 3.125, use guess({ decimal: "." })');
+    expect(lines).toContain('"3.125" may be 3.125 or 3125; use guess({ decimal: "." })');
   });
 
   it("with many rows is guessed from the first, and says so", async () => {

@@ -6,7 +6,7 @@ const tableOf = (cells: readonly string[]): string =>
 
 it("names the escapes of an export, and a reader that decodes them", async () => {
   const cells = ["one\\ttwo", "D:\\\\logs"];
-  const { rows, warnings } = await read(tableOf(cells));
+  const { rows, warnings } = await read(tableOf(cells), "guess()", false);
   expect(rows.map((row) => row["text"])).toEqual(cells);
   expect(warnings).toEqual([expect.stringContaining("escapes")]);
   const decoded = await read(tableOf(cells), /splitFields\(.*?\)/.exec(warnings[0]!)![0]);

@@ -16,12 +16,18 @@ export function folderOf(files: Readonly<Record<string, string | Buffer>>): stri
 }
 
 /** @param code the source text of the second argument of `from()` */
-export async function read(path: string, code = "guess()"): Promise<{ rows: Row[]; warnings: string[] }> {
+export async function read(
+  path: string,
+  code = "guess()",
+  failOnWarnings = true,
+): Promise<{ rows: Row[]; warnings: string[] }> {
   const reader: fanfold.Reader<Row> = new Function(...Object.keys(fanfold), `return ${code}`)(
     ...Object.values(fanfold),
   );
   const warnings: string[] = [];
-  const rows = await fanfold.from(path, reader).toArray({ onWarning: (text) => warnings.push(text) });
+  const rows = await fanfold
+    .from(path, reader)
+    .toArray({ failOnWarnings, onWarning: (text) => warnings.push(text) });
   return { rows, warnings };
 }
 

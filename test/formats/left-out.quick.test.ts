@@ -46,7 +46,7 @@ const filesOf = (extension: string, each: (n: number) => string | Buffer) =>
 async function warningsOf(path: string, ...fields: string[]): Promise<readonly string[]> {
   const warnings: string[] = [];
   const rows = from<Record<string, unknown>>(path).select(...(fields as [string]));
-  await rows.toArray({ onWarning: (warning) => warnings.push(warning) });
+  await rows.toArray({ failOnWarnings: false, onWarning: (warning) => warnings.push(warning) });
   return warnings;
 }
 
@@ -103,9 +103,9 @@ it("names a late workbook whose first sheet is a summary", async () => {
   const sales = rowsOf(["shop", "amount"], ["a", 1], ["b", 2]);
   const summary = rowsOf(["shop", "amount"], ["all", 3]);
   const path = filesOf("xlsx", (n) => book(n === 5 ? { Summary: summary, Sales: sales } : { Sales: sales }));
-  const { warnings } = await read(path);
-  expect(warnings).toEqual([expect.stringMatching(/"Summary".*"Sales" of .*15\.xlsx/)]);
-  expect(await read(path, callIn(warnings[0]))).toMatchObject({ rows: { length: 24 }, warnings: [] });
+  const message = await refusal(path);
+  expect(message).toMatch(/15\.xlsx .*"Summary".*"Sales"/);
+  expect(await read(path, callIn(message))).toMatchObject({ rows: { length: 24 }, warnings: [] });
 });
 
 it.each([
@@ -123,6 +123,14 @@ it.each([
     "a cover before the data",
     {
       Cover: rowsOf(["Report", "Sales"], ["By", "Ann"]),
+      Data: rowsOf(["a", "b", "c"], ...numbered(40, (n) => [n, n, n])),
+    },
+    "DATA_LEFT_OUT",
+  ],
+  [
+    "notes before the data",
+    {
+      Notes: rowsOf(["Notes"], ...numbered(15, (n) => [`See page ${n}`])),
       Data: rowsOf(["a", "b", "c"], ...numbered(40, (n) => [n, n, n])),
     },
     "DATA_LEFT_OUT",
@@ -150,7 +158,7 @@ it.each([
 
 it("names a last row that is no day, even if no step reads the days", async () => {
   const days = numbered(30_000, (n) => `2025-01-${10 + (n % 20)},3\n`).join("");
-  const path = folderOf({ "a.csv": `day,visits\n${days}Whole month,90000\n` });
+  const path = folderOf({ "a.csv": `day,visits\n${days}Whole month,17\n` });
   expect(await warningsOf(path, "visits")).toEqual([expect.stringContaining("Whole month")]);
 });
 

@@ -15,7 +15,7 @@ const books: { file: string; rows: object[] }[] = readFileSync(fixture("values.j
 
 it.each(books)("$file gives the values of openpyxl", async ({ file, rows }) => {
   const path = fixture(file);
-  const plain = await read(path, "xlsx()");
+  const plain = await read(path, "xlsx()", false);
   expect(plain.rows).toEqual(rows);
   expect(plain.warnings).toEqual(
     file.startsWith("openpyxl") ? [expect.stringMatching(/I4 .* no saved result/)] : [],
@@ -24,10 +24,9 @@ it.each(books)("$file gives the values of openpyxl", async ({ file, rows }) => {
   const withoutErrors = rows.map((row) =>
     Object.fromEntries(Object.entries(row).filter(([, cell]) => !/^#/.test(cell))),
   );
-  const guessed = await read(path);
+  const guessed = await read(path, "guess()", false);
   expect(guessed.rows).toEqual(withoutErrors);
-  expect(guessed.warnings).toContainEqual(expect.stringMatching(/cell [IK]5 .* has the error #/));
-  expect((await read(path, await schemaOf(path))).rows).toEqual(withoutErrors);
+  expect((await read(path, await schemaOf(path), false)).rows).toEqual(withoutErrors);
 
   const other = { rows: [{ team: "lab", spent: "36:05:00" }], warnings: [] };
   expect(await read(path, callIn(guessed.warnings[0]))).toEqual(other);
@@ -73,11 +72,11 @@ it("a tally beside a table is not taken for its header without a warning", async
       ...[name, decks[n % decks.length]],
       ...(n === 2 ? ["watch", "hands"] : n === 3 ? ["night", 4] : []),
     ]);
-  const repeated = await read(sheetOf(["name", "deck"], ...crew(["fore", "aft"])));
+  const repeated = await read(sheetOf(["name", "deck"], ...crew(["fore", "aft"])), "guess()", false);
   expect(repeated.rows.map((row) => row["name"])).toHaveLength(7);
-  expect(repeated.warnings).toEqual([expect.stringContaining("row 1 is read as the header")]);
+  expect(repeated.warnings).toEqual([expect.stringContaining("or row 1;")]);
   const path = sheetOf(["name", "deck"], ...crew([..."ABCDEFG"]));
-  expect((await read(path, callIn((await read(path)).warnings[0]))).rows).toHaveLength(7);
+  expect((await read(path, callIn(await refusal(path)))).rows).toHaveLength(7);
 });
 
 it("notes in pairs are skipped above a table whose last columns are mostly empty", async () => {
@@ -90,13 +89,27 @@ it("notes in pairs are skipped above a table whose last columns are mostly empty
   expect([rows.length, warnings]).toEqual([4, []]);
 });
 
+it("captions above groups of names are skipped", async () => {
+  const names = ["crop", "tons", "fields", "farms", "cost", undefined, "price"];
+  const path = sheetOf([undefined, "Yield", undefined, undefined, "Money"], names, [
+    "rye",
+    3,
+    1,
+    2,
+    4,
+    undefined,
+    9,
+  ]);
+  expect(await read(path)).toMatchObject({ rows: [{ crop: "rye", price: 9 }], warnings: [] });
+});
+
 it("two rows of names get one warning", async () => {
   const path = sheetOf(
     ["Plant", undefined, "Yield"],
     ["crop", undefined, "tons", "fields", "farms"],
     ["rye", undefined, 3, 1, 2],
   );
-  const { warnings } = await read(path);
+  const { warnings } = await read(path, "guess()", false);
   expect(warnings).toHaveLength(1);
   expect((await read(path, callIn(warnings[0]))).rows).toEqual([
     { crop: "rye", tons: 3, fields: 1, farms: 2 },

@@ -32,6 +32,7 @@ export {
 } from "./columns/table-schema.js";
 export { isTimeType } from "./columns/time-types.js";
 export { declaredBounds, type FieldBounds, mayMatch, type StoredBounds } from "./columns/value-bounds.js";
+export { lookAtEnd } from "./csv/csv-format.js";
 export { findSeparator, separatorBesides, tryStyle } from "./csv/csv-separator.js";
 export { atLine, withLineNumber, withRowNumber } from "./error-line.js";
 export { filesToLookInto } from "./fetch-plans.js";

@@ -140,7 +140,9 @@ class FileRecordSource implements RecordSource {
       where: this.#where,
       blockBytes: this.#blockBytes,
       recordBytesMax: this.#recordBytesMax,
-      warn: this.#isQuiet ? () => undefined : Object.assign(warn, { judge: columnJudge(this.#given) }),
+      warn: this.#isQuiet
+        ? () => undefined
+        : Object.assign(warn, { judge: columnJudge(this.#given, this.#reads) }),
     };
     const ranges =
       this.#mayReadAhead && readsAhead(split.ranges)

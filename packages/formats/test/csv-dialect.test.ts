@@ -66,7 +66,7 @@ describe("a table is read as it is written", () => {
     // Numbers and dates as names, and tables behind each other, each with its header.
     expect(await rowsOf("country,2019,2020\nDE,1,2\nFR,3,4\n")).toHaveLength(2);
     expect(await rowsOf("shop,2024-01-01,2024-01-02\nA,1,2\n")).toHaveLength(1);
-    expect(await rowsOf("name,2020\nUlm,1\nname,2020\nBonn,2\n")).toHaveLength(3);
+    expect(await rowsOf("name,2020\nUlm,1\nname,2020\nBonn,2\n")).toHaveLength(2);
   });
 
   test("with one column that has no name, above rows without numbers", async () => {
@@ -172,7 +172,7 @@ describe("the first row of a table that may have no header", () => {
   test.each(["5,3\n7,2\n", "7\n5\n9\n", "118,5\n141,7\n9,4\n"])(
     "is refused by strict if it is all numbers: %j",
     async (text) => {
-      const reason = 'may be data; if it is, name the columns: csv({ header: ["…"] })';
+      const reason = 'may be data or the header; if it is data, name the columns: csv({ header: ["…"] })';
       expect(await toldOf(text)).toContain(reason);
       await expect(rowsOf(text, { strict: true })).rejects.toThrow(reason);
       expect(await toldOf(text, { skip: 0 })).toBe("");
@@ -189,7 +189,7 @@ describe("the first row of a table that may have no header", () => {
     "A17,ada@example.org\nB5,bob@example.com\n",
     "a,b\nx,y\na,b\nz,w\n",
   ])("is the header with a warning if it may be data: %j", async (text) => {
-    expect(await toldOf(text)).toContain("the first row is read as the header, but may be data");
+    expect(await toldOf(text)).toContain("the first row may be data or the header");
     expect(await toldOf(text, { skip: 0 })).toBe("");
     const header = text
       .split("\n")[0]!
@@ -265,7 +265,7 @@ describe("what a job says of its files", () => {
     const plan = planSplits({ inputs: [path], reader: csv().reader, splitBytes: undefined });
     await expect(plan).rejects.toThrow("a quote is never closed");
     const wide = Array.from({ length: 9000 }, (_, index) => `"column ${index}"`).join();
-    expect(Object.keys((await rowsOf(`${wide}\n${wide}\n`))[0] as object)).toHaveLength(9000);
+    expect(Object.keys((await rowsOf(`${wide}\n${wide}\n`, { repeatedHeaders: "keep" }))[0] as object)).toHaveLength(9000);
   });
 
   test("is told with what the file shows", async () => {

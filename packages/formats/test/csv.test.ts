@@ -19,7 +19,6 @@ describe("reading CSV", () => {
       { name: "ann", note: "plain" },
       { name: "bo,b", note: 'say "hi"\r\nthere' },
       { name: "", note: "" },
-      { name: "", note: "" },
       { name: "é😀", note: "x" },
     ]);
   });

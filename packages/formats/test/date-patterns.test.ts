@@ -62,7 +62,7 @@ it("does not advise a pattern for NaT in JSON", async () => {
 it("warns if ISO 8601 is read beside a pattern of another shape that has the day first", async () => {
   expect(await withWarnings(() => timeOf("2031-07-04", "yyyy/dd/MM"))).toEqual({
     result: "2031-07-04T00:00:00.000Z",
-    warnings: expect.stringContaining("month before the day"),
+    warnings: expect.stringContaining("before or after its month"),
   });
 });
 
@@ -81,7 +81,7 @@ it("warns if ISO 8601 is read beside a similar pattern that another field may ne
   const at = new Date("2031-07-04T10:00Z");
   expect(await withWarnings(() => rowsIn(reader, path))).toEqual({
     result: [{ a: at, b: at }],
-    warnings: expect.stringContaining("month before the day"),
+    warnings: expect.stringContaining("before or after its month"),
   });
 });
 

@@ -1,14 +1,13 @@
 /** Numbers as German and English tables have them, read without an option where the table tells. */
 import { env } from "node:process";
 import { type CsvOptions, csv, type FieldDeclaration } from "@fanfold/job";
-import { afterEach, describe, expect, test, vi } from "vitest";
+import { afterEach, describe, expect, test } from "vitest";
 import { planSplits } from "../../tables/src/index.js";
 import { fileOf, rangeOf, recordsOf, temporaryFolder } from "./files.js";
 
 const folder = temporaryFolder();
 afterEach(() => {
   env["FANFOLD_OFF"] = "";
-  vi.restoreAllMocks();
 });
 
 /** The values of the column `n`, by kernels and without. */
@@ -93,10 +92,8 @@ describe("a point in a column beside one with decimal commas", () => {
   test.each<readonly [string, string, CsvOptions]>([
     ["the job names the delimiter", late("41.375"), { delimiter: ";" }],
     ["commas are between cells", 'fee,n\n"7,90",9\n"12,00",41.375\n', {}],
-  ])("is a decimal point, with a warning, if %s", async (_, text, options) => {
-    const warning = vi.spyOn(console, "warn").mockImplementation(() => undefined);
-    expect((await numbersIn(text, options)).at(-1)).toBe(41.375);
-    expect(warning.mock.calls.join()).toContain('"41.375" is read as 41.375; if it is 41375, use');
+  ])("is refused if %s", async (_, text, options) => {
+    await expect(numbersIn(text, options)).rejects.toThrow('"41.375" may be 41.375 or 41375');
   });
 });
 
@@ -141,15 +138,8 @@ describe("a table that does not tell it", () => {
     }
   });
 
-  test("has points before decimals if the job names the delimiter, and a warning says so", async () => {
-    const warning = vi.spyOn(console, "warn").mockImplementation(() => undefined);
-    expect(await numbersIn(text, { delimiter: ";" })).toEqual([126.329, 331.885]);
-    const rows = "Ulm;7\n".repeat(12_000);
-    expect((await numbersIn(`town;n\n${rows}Au;1.234\n`, { delimiter: ";" })).at(-1)).toBe(1.234);
-    expect(warning).toHaveBeenCalledTimes(4);
-    expect(warning.mock.lastCall![0]).toContain('"1.234" is read as 1.234');
-    expect(warning.mock.calls[0]![0]).toMatch(
-      /^warning: csv: .*numbers\.csv: "126\.329" is read as 126\.329; if it is 126329, use/,
-    );
+  test("is refused if the job names the delimiter too", async () => {
+    for (const each of [text, `town;n\n${"Ulm;7\n".repeat(12_000)}Au;126.329\n`])
+      await expect(numbersIn(each, { delimiter: ";" })).rejects.toThrow('"126.329" may be');
   });
 });

@@ -32,15 +32,15 @@ describe("the header", () => {
   test("with an unnamed column stays the header above a row without numbers", async () => {
     const { result, warnings } = await read(csv(), "isle,,boats\nAls,,4\nHven,small,none\nMön,,2\n");
     expect(result).toHaveLength(3);
-    expect(warnings).toContain("line 1 is read as the header, but it may be line 3");
+    expect(warnings).toContain("the header may be line 1 or line 3");
   });
 
   test.each([
     ["Sizes,,\nshoe,38,41\nboot,5,6\n", "csv({ skip: 1 })"],
     ["Ferries\nsummer\nall lines\nisle;boats\nAls;4\n", "skip"],
-    ["isle,,boats\nAls,big,none\nMön,,2\n", "it may be line 1"],
+    ["isle,,boats\nAls,big,none\nMön,,2\n", "or line 1"],
     ["404,200,301\n5,70,2\n", "may be data"],
-    ["remark\nwet; cold\ndry\nwarm; still\n", "it is read as one column"],
+    ["remark\nwet; cold\ndry\nwarm; still\n", "its first row has one column"],
   ])("is doubted in %j, and refused by strict", async (text, advice) => {
     expect((await read(csv(), text)).warnings).toContain(advice);
     await expect(read(csv({ strict: true }), text)).rejects.toThrow(advice);
@@ -54,7 +54,7 @@ test("a short row gets empty cells and a warning, but is a bad record where thos
     { boats: 4, note: "x" },
     { boats: 2, note: "" },
   ]);
-  expect(warnings).toContain('the row "Hven,2" is read with empty cells');
+  expect(warnings).toContain('the row "Hven,2" has 2 fields for 3 columns');
   expect(
     await recordsOf(csv().reader, [rangeOf(fileOf(folder, "short", text))], { skipsMalformed: true }),
   ).toHaveLength(1);

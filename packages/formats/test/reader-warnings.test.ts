@@ -70,22 +70,22 @@ describe.each(["on", "off"])("with kernels %s, the header of an appended file", 
     expect((await read(csv({ skip: 0 }), "0,1\n1,0\n0,1\n")).records).toHaveLength(2);
   });
 
-  test("is a record among words, with a warning whose advice skips it", async () => {
+  test("is skipped among words, but asked about in a single column", async () => {
     env["FANFOLD_OFF"] = kernels === "off" ? "kernels,generated-code" : "";
     const text = `isle,sea\n${"Als,Baltic\n".repeat(7000)}`.repeat(2);
     const fields = { isle: "string" } as const;
-    const { records, told } = await read(csv({ fields }), text);
-    expect(records).toHaveLength(14_001);
-    expect(told).toMatch(/repeats the header "isle,sea".*csv\(\{ skip: 0 \}\) \[ROW_NOT_DATA\]$/);
-    expect((await read(csv({ fields, skip: 0 }), text)).records).toHaveLength(14_000);
-    expect((await read(csv({ fields, skip: 0 }), "isle\nbay\nisle\n")).records).toHaveLength(2);
+    expect(await read(csv({ fields }), text)).toMatchObject({ records: { length: 14_000 }, told: "" });
+    const list = "isle\nbay\nisle\n";
+    expect((await read(csv({ fields, repeatedHeaders: "skip" }), list)).records).toHaveLength(1);
+    expect((await read(csv({ fields, repeatedHeaders: "keep" }), list)).records).toHaveLength(2);
+    expect((await read(csv({ fields }), list)).told).toMatch(/repeatedHeaders.*\[HEADER_AMBIGUOUS\]$/);
   });
 });
 
 test("a message shows only the start of a long row or cell", async () => {
-  const header = Array.from({ length: 500 }, (_, index) => `isle ${index}`).join();
+  const header = Array.from({ length: 500 }, (_, index) => `isle${index}`).join("-");
   const { told } = await read(csv(), `${header}\n${header}\n`);
-  expect(told).toContain(`repeats the header "${header.slice(0, 100)}"… and is read`);
+  expect(told).toContain(`repeats the header "${header.slice(0, 100)}"…; if`);
   const long = read(csv({ fields: { n: "int32" } }), `n\n1\n${"x".repeat(5000)}\n`);
   await expect(long).rejects.toThrow(`the field "n" is "${"x".repeat(100)}"…`);
 });
@@ -126,7 +126,7 @@ describe("rows that are not data", () => {
     "are told: %j",
     async (last) => {
       for (const format of [csv(), csv({ fields: { n: "int32" } }), splitFields({ fields: [0] })])
-        expect((await read(format, header + rows + last)).told).toContain("if it holds the totals");
+        expect((await read(format, header + rows + last)).told).toContain("may be a row of totals");
     },
   );
 

@@ -132,7 +132,7 @@ export { hideQueriesIn, shownJson, withoutQuery } from "./errors/without-query.j
 export { type ArrowOptions, arrow } from "./formats/arrow.js";
 export type { CompressionOption } from "./formats/compression.js";
 export { type CsvOptions, type CsvRow, csv } from "./formats/csv.js";
-export type { CsvReaderSpec, CsvWriterSpec } from "./formats/csv-spec.js";
+export { type CsvReaderSpec, type CsvWriterSpec, marksOf } from "./formats/csv-spec.js";
 export { dateField } from "./formats/date-field.js";
 export {
   type DateColumn,

@@ -43,8 +43,9 @@ export function isOptional(field: u32): bool {
 
 /** The cells of a delimited field that are left to the caller, although they fit its type. */
 export const watchesCodes: u32 = 1;
-export const watchesEmpty: u32 = 2;
-export const watchesValues: u32 = 3;
+export const watchesValues: u32 = 2;
+/** In this field, the texts that mean a missing value in others are ordinary. */
+export const keepsMarks: u32 = 3;
 
 // @ts-ignore: decorator
 @inline

@@ -4,6 +4,7 @@ import {
   cellAt,
   fieldType,
   isOptional,
+  keepsMarks,
   putMissing,
   putNumber,
   typeBigint,
@@ -12,7 +13,6 @@ import {
   typeNumber,
   typeString,
   watchesCodes,
-  watchesEmpty,
   watchesValues,
   watchOf,
 } from "./columns";
@@ -89,7 +89,8 @@ export function beginFields(
     const type = column < 0 ? -1 : (fieldType(column as u32) as i32);
     const watch: u32 = column < 0 ? 0 : watchOf(column as u32);
     if (watch == watchesCodes) codeStart = 48;
-    store<i32>(each, type == typeString && (nullCount > 0 || watch == watchesValues) ? typeNullable : type);
+    const hasMarks = nullCount > 0 && watch != keepsMarks;
+    store<i32>(each, type == typeString && (hasMarks || watch == watchesValues) ? typeNullable : type);
     store<u32>(each, column < 0 ? 0 : (cellAt(column as u32, 0) as u32), 4);
     trustLength(each + 8);
   }
@@ -255,13 +256,13 @@ export function putCell(start: usize, end: usize, field: u32, record: u32): bool
   const type = fieldType(column as u32);
   const cell = cellAt(column as u32, record);
   const watch = watchOf(column as u32);
-  if (watch == (start == end ? watchesEmpty : watchesValues)) return false;
+  if (watch == watchesValues && start != end) return false;
   if (isOptional(column as u32) && start == end) {
     putMissing(column as u32, record);
     return true;
   }
   if (type == typeString) {
-    if (isNull(start, end)) return putNull(column as u32, record);
+    if (watch != keepsMarks && isNull(start, end)) return putNull(column as u32, record);
     store<u32>(cell, start as u32);
     store<u32>(cell, (end - start) as u32, 4);
     return true;
@@ -274,7 +275,7 @@ export function putCell(start: usize, end: usize, field: u32, record: u32): bool
     putMissing(column as u32, record);
     return true;
   }
-  if (isNull(first, last)) return putNull(column as u32, record);
+  if (watch != keepsMarks && isNull(first, last)) return putNull(column as u32, record);
   if (watch == watchesCodes && mayBeCode(first, last)) return false;
   if (type != typeBoolean && decimalSign != 46) {
     last = writePlain(first, last, ((openColumns >> column) & 1) != 0);

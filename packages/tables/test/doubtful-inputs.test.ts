@@ -62,14 +62,14 @@ test("a partitioned table that is read without inFolders gets a warning, unless 
   expect((await read(jsonLines(), tree("both", { "isle=Als/a": '{"isle":"Als"}' }))).warnings).toBe("");
 });
 
-test("DuckDB's folder NULL is null for a number, and for a text on request", async () => {
+test("DuckDB's folder NULL is null, unless the option says otherwise", async () => {
   const root = tree("nulls", { "size=7/a": '{"n":1}', "size=NULL/a": '{"n":2}' });
   const typed = jsonLines({ fields: { n: "int32", size: "int32?" } });
   expect(await read(inFolders(["size"], typed, { only: { size: [null] } }), root)).toEqual({
     result: [{ n: 2 }],
     warnings: "",
   });
-  expect((await read(inFolders(["size"], jsonLines()), root)).warnings).toContain('nulls: ["NULL"]');
+  expect((await read(inFolders(["size"], jsonLines()), root)).result).toContainEqual({ n: 2 });
   for (const [nulls, size] of [
     [["NULL"], undefined],
     [[], "NULL"],

@@ -26,7 +26,7 @@ describe("an optional field that no record has", () => {
     expect(found).toHaveLength(4);
     expect(told()).toEqual([
       expect.stringContaining(
-        'a.csv: undefined in all rows: there is no column "huoses"; the columns are "isle", "houses", "ferry"',
+        'a.csv: there is no column "huoses"; the columns are "isle", "houses", "ferry"',
       ),
     ]);
   });

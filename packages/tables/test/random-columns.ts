@@ -30,7 +30,7 @@ function dates(sign: string, yearDigits: 2 | 4, dayDigits: 1 | 2): Kind {
   return ({ isDayFirst }) =>
     day.map(({ y, m, d }) => ({
       text: [
-        ...(isDayFirst ? [d, m] : [m, d]).map((n) => padded(n, dayDigits)),
+        ...(isDayFirst || sign === "." ? [d, m] : [m, d]).map((n) => padded(n, dayDigits)),
         String(y).slice(-yearDigits),
       ].join(sign),
       meant: new Date(Date.UTC(y, m - 1, d)),

@@ -50,9 +50,7 @@ function expectFaithful(
     else if (!field.note?.startsWith("CHECK"))
       for (const [row, cell] of cells.entries()) {
         const isExcused =
-          cell.text === "NA"
-            ? field.note?.startsWith('"NA" is read as missing')
-            : cell.text.includes('"') && notes.includes("CHECK: quotes around");
+          cell.text.includes('"') && notes.includes("CHECK: quotes around");
         if (!isExcused && !isSame(found.rows[row]![name], cell)) expect.fail(`${inspect(cell)} in ${about}`);
       }
   }
@@ -131,8 +129,8 @@ test("ordinary columns get their types without a comment", async () => {
 });
 
 test.each([
-  ["versions", "3.9|3.10", /a version/],
-  ["lists", '"4,7"|"5,6"', /a list/],
+  ["versions", "3.1|3.10", /versions/],
+  ["lists", '"4,7"|5', /read as text/],
   ["releases", "2024.1.3|2025.2.11", /may be a version/],
   ["part numbers", "4711-03-12|4712-01-01", /a code/],
 ])("%s get a comment", async (_, cells, note) => {

@@ -46,7 +46,7 @@ function folder(usual: string, odd: string, place = 4, extension = "csv"): strin
 async function outcome<T>(chain: { toArray(options: object): Promise<T[]> }) {
   const messages: string[] = [];
   const rows = await chain
-    .toArray({ onWarning: (text: string) => messages.push(text) })
+    .toArray({ failOnWarnings: false, onWarning: (text: string) => messages.push(text) })
     .catch((error: Error) => void messages.push(error.message));
   return { rows, message: messages.join("\n") };
 }
@@ -64,17 +64,17 @@ const silent = [
   ["2024-03-01", "2024-03-01 10:30:00"],
   ["2024-03-01", "0000-00-00"],
   ["", "a word"],
-] as [string, string][];
-const named = [
-  ...["01067", "12e3", "+491511", "soon", "9007199254740993", "$12.50", '"1,234"'].map((odd) => ["12", odd]),
+  ["a word", ""],
   ...["NA", "null", "NaN", "-"].map((odd) => ["12", odd]),
   ["0.5", "N/A"],
   ["0.5", "NaN"],
+] as [string, string][];
+const named = [
+  ...["01067", "12e3", "+491511", "soon", "9007199254740993", "$12.50", '"1,234"'].map((odd) => ["12", odd]),
   ["0.5", "007"],
   ["true", "maybe"],
   ["2024-03-01", "2024-13-45"],
   ["03/04/2024", "13/04/2024"],
-  ["a word", ""],
   ...["17", "true", "2024-03-01", "21.12.2026"].map((odd) => ["", odd]),
 ] as [string, string][];
 
@@ -121,7 +121,8 @@ describe("a cell after the sample is read as within it, or named with a call tha
             usual.repeat(12_000 - place),
         ),
       ) as [string, string];
-      await compare(early, late, silent.includes(pair), pair[1]);
+      // The guess reads on in a column that is empty at first.
+      await compare(early, late, silent.includes(pair) || pair[0] === "", pair[1]);
       const { rows } = await outcome(from(late));
       if (rows !== undefined) expect(await rowsOfSplits(late, splits)).toEqual(rows);
     });
@@ -155,15 +156,17 @@ describe("a cell after the sample is read as within it, or named with a call tha
       for (const by of [{ n: count() }, { n: sum("n") }, { n: sum("n"), all: count(), top: max("n") }])
         expect(await outcome(late!.groupBy(keys, by as never))).toStrictEqual({
           rows: await early!.groupBy(keys, by as never).toArray(),
-          message: odd.includes("NA") ? expect.stringContaining('"NA", which is read as missing') : "",
+          message: "",
         });
   });
 
   it("also where a kernel makes the groups, and not in a column that no step reads", async () => {
-    const path = folder("shop,zip,other\nUlm,89073,1", "shop,zip,other\nUlm,01067,1\nUlm,NA,x\nUlm,0.5,2");
+    const path = folder("shop,zip,other\nUlm,89073,1", "shop,zip,other\nUlm,01067,1\nUlm,,x\nUlm,0.5,2");
     const { rows, message } = await outcome(from(path).groupBy("shop", { total: sum("zip") }));
-    expect(rows).toEqual([{ shop: "Ulm", total: 8 * 89_073 + 1067.5 }]);
-    expect(message).toContain("01067");
+    expect([rows, message]).toEqual([undefined, expect.stringContaining("01067")]);
+    expect(await from(path, callsIn(message)[0]!).groupBy("shop", { total: sum("zip") }).toArray()).toEqual([
+      { shop: "Ulm", total: 8 * 89_073 + 1067.5 },
+    ]);
     expect(await outcome(from(path).groupBy("shop", { n: count() }))).toEqual({
       rows: [{ shop: "Ulm", n: 11 }],
       message: "",
@@ -224,17 +227,15 @@ describe("a file outside the sample", () => {
     expect(rows![4]).toEqual({ id: 4, a: "4", b: 0.1, c: 1.5 });
   });
 
-  it.each([
-    ["id,land,n\n1,DE,NA\n1,FR,17", "id,land,n\n2,NA,3", { id: 2, land: "NA", n: "3" }],
-    ["id,land,n\n1,DE,17", "2,FR,3\n2,FR,4", { id: 2, land: "FR", n: 3 }],
-  ])("gets a call if it would lose a code or a row: %j, then %j", async (usual, odd, row) => {
-    const path = folder(usual, odd);
-    expect((await read(path, callsIn((await read(path)).message)[0])).rows).toContainEqual(row);
+  it("gets a call if it would lose a row", async () => {
+    const path = folder("id,land,n\n1,DE,17", "2,FR,3\n2,FR,4");
+    const { rows } = await read(path, callsIn((await read(path)).message)[0]);
+    expect(rows).toContainEqual({ id: 2, land: "FR", n: 3 });
   });
 
   it("gets a warning if its delimiter suggests another decimal separator", async () => {
     expect((await read(folder("id;kg\n1;0,75", "id,kg\n2,3.125"))).message).toContain(
-      '4.csv: "3.125" is read as 3125',
+      '4.csv: "3.125" may be 3125',
     );
   });
 
@@ -289,7 +290,7 @@ describe("a guessed type is saved, and widens", () => {
       folder(`{"id":1,"v":${usual}}`, `{"id":2,"v":${odd}}`, place, "jsonl"),
     ) as [string, string];
     const copy = fresh(".parquet");
-    await from(late).save(copy);
+    await from(late).save(copy, { failOnWarnings: false });
     expect(await typesOf(copy)).toEqual(["INTEGER", type]);
     expect((await read(copy)).rows).toEqual((await read(early)).rows);
   });

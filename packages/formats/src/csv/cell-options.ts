@@ -49,47 +49,24 @@ function checkGuessedDecimal(
     warn({
       code: "NUMBER_AMBIGUOUS",
       topic: "numbers",
-      text: `${JSON.stringify(openText)} is read as ${openText.replace(other, "")}; if it is a fraction, read this file alone, with csv({ decimal: "${other}" })`,
+      text: `${JSON.stringify(openText)} may be ${openText.replace(other, "")}, as in the other files, or a fraction; in that case, read this file alone, with csv({ decimal: "${other}" }), and otherwise use csv({ decimal: "${decimal}" })`,
     });
 }
 
 function decimalOptionsOf(
-  { fields = [], decimal, delimiter, nulls = [] }: CsvReaderSpec,
+  { fields = [], decimal }: CsvReaderSpec,
   { style, columns, dataAt }: CsvDialect,
   data: CsvSample,
-  { problem, warn }: TableReports,
+  { problem }: TableReports,
 ): CellOptions {
   if (fields.length === 0) return {};
-  if (decimal !== undefined) return { decimal, nulls };
+  if (decimal !== undefined) return { decimal };
   const byColumn = new Map(fields.map((field) => [columns.indexOf(field.name), field] as const).reverse());
   const fieldsOfColumns = columns.names.map((_, column) => byColumn.get(column));
   const { separator, openText, isMixed, unsettled = [] } = findDecimal(data, style, fieldsOfColumns);
-  // Earlier releases read such files with decimal points, and their jobs must keep working.
-  const prefersPoints = delimiter !== undefined || style.delimiter === ",";
-  const warnOfPoint = (text: string): void =>
-    warn({ code: "NUMBER_AMBIGUOUS", topic: "numbers", text: readWithPoint(text) });
-  // Earlier releases rejected a table whose declared numbers have decimal commas, so no existing job relies
-  // on decimal points in such a table.
-  const hasOwnCommas = unsettled.length < fieldsOfColumns.filter(isNumeric).length;
-  if (separator !== undefined)
-    return {
-      decimal: separator,
-      isDecimalFound: true,
-      nulls,
-      unsettled,
-      ...(prefersPoints && !hasOwnCommas ? { warnOfPoint } : {}),
-    };
-  // Semicolons are common in locales where the point is the thousands separator.
-  if (openText === undefined && delimiter === ";") return { isDecimalOpen: true, warnOfPoint, nulls };
-  if (openText === undefined) return { isDecimalOpen: !prefersPoints, nulls };
-  const at = data.text.lastIndexOf("\n", data.text.indexOf(openText)) + 1;
-  if (!prefersPoints) throw problem(dataAt + at, openNumber(openText));
+  if (separator !== undefined) return { decimal: separator, isDecimalFound: true, unsettled };
   // Commas between cells imply decimal points, unless another column contradicts that.
-  if (style.delimiter !== "," || isMixed === true) warnOfPoint(openText);
-  return { nulls };
-}
-
-function readWithPoint(text: string): string {
-  const [decimal, whole] = [text.trim(), text.trim().replace(".", "")];
-  return `${JSON.stringify(text)} is read as ${decimal}; if it is ${whole}, use csv({ decimal: "," }), otherwise csv({ decimal: "." })`;
+  const isDecimalOpen = style.delimiter !== "," || isMixed === true;
+  if (openText === undefined || !isDecimalOpen) return { isDecimalOpen };
+  throw problem(dataAt + data.text.lastIndexOf("\n", data.text.indexOf(openText)) + 1, openNumber(openText));
 }

@@ -71,7 +71,7 @@ export class CellWriter {
       special,
       quotesStrings: false,
       shortensDays: true,
-      refusesEmpty: names.length !== 2,
+      refusesEmpty: true,
       isOrdinary: (text) => !hasOddEnds(text),
       forms: this.#dates && names.map((name) => this.#dates!.formOf(name)),
       textOf: (value, field) => this.textOf(value, path, names[field]),

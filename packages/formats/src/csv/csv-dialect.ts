@@ -90,7 +90,7 @@ function hiddenTable(
     const index = shortTableAt(rows);
     if (index === undefined) continue;
     const above = countOf("\n", sample.text.slice(0, starts[index]));
-    return `it is read as one column, but a table seems to begin in line ${above + 1}; if so, use csv({ skip: ${above} })`;
+    return `it begins with one column, but a table seems to begin in line ${above + 1}; if so, use csv({ skip: ${above} }), and otherwise csv({ skip: 0 })`;
   }
   return undefined;
 }
@@ -243,7 +243,7 @@ function otherSeparator(found: string, told: string): string {
 
 function openDelimiter(taken: string, rival: string): string {
   const [one, other] = [JSON.stringify(taken), JSON.stringify(rival)];
-  return `${one} is used as the delimiter, but ${other} also splits all rows evenly; use csv({ delimiter: ${one} }) or csv({ delimiter: ${other} })`;
+  return `the delimiter may be ${one} or ${other}, because both split all rows evenly; use csv({ delimiter: ${one} }) or csv({ delimiter: ${other} })`;
 }
 
 function withColumns(
@@ -261,7 +261,7 @@ function withColumns(
   const dialect = { style, fills, ...table };
   if (unused !== undefined && spec.skip === undefined) {
     const shown = JSON.stringify(unused);
-    const warning = `it is read as one column, although rows contain ${shown}; if that is the delimiter, use csv({ delimiter: ${shown} }), with skip for a title; ${oneColumn(text)}`;
+    const warning = `its first row has one column, although others contain ${shown}; if that is the delimiter, use csv({ delimiter: ${shown} }), with skip for a title; ${oneColumn(text)}`;
     return withOtherFormat(dialect, warning);
   }
   return withOtherFormat(dialect, rival && openDelimiter(style.delimiter, rival));
@@ -339,7 +339,7 @@ function withHeader(
     rival !== undefined
       ? otherHeader(headerLine, 1 + countOf("\n", text.slice(0, start + starts[rival]!))) +
         (header.length === 1 ? `; ${oneColumn(text)}` : "")
-      : firstRow === "open" && `the first row is read as the header, but may be data; ${headerAdvice}`;
+      : firstRow === "open" && `the first row may be data or the header; ${headerAdvice}`;
   return {
     columns,
     ...(warning !== false && { warning: { code: "HEADER_AMBIGUOUS", text: warning } }),
@@ -351,11 +351,11 @@ function withHeader(
 }
 
 function otherHeader(taken: number, rival: number): string {
-  return `line ${taken} is read as the header, but it may be line ${rival}; use csv({ skip: ${taken - 1} }) or csv({ skip: ${rival - 1} })`;
+  return `the header may be line ${taken} or line ${rival}; use csv({ skip: ${taken - 1} }) or csv({ skip: ${rival - 1} })`;
 }
 
 const headerAdvice =
-  'if it is, name the columns: csv({ header: ["…"] }); if it is the header, use csv({ skip: 0 })';
+  'if it is data, name the columns: csv({ header: ["…"] }); if it is the header, use csv({ skip: 0 })';
 
 /**
  * Whether the file habitually omits trailing empty cells. Such rows may be rare, so the whole text is

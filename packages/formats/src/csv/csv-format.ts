@@ -2,10 +2,10 @@
 
 import { basename } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import type { CsvReaderSpec, CsvWriterSpec, InputRange } from "@fanfold/job";
-import { overreadBytes, recordBytesMax } from "@fanfold/stores";
+import type { CsvReaderSpec, CsvWriterSpec, InputRange, Warn } from "@fanfold/job";
+import { bytesAt, overreadBytes, recordBytesMax } from "@fanfold/stores";
 import type { FormatReader, FormatWriter, ReaderOf } from "../format.js";
-import type { OpenInput } from "../open-input.js";
+import type { OpenableRange, OpenInput } from "../open-input.js";
 import { openRange } from "../open-input.js";
 import { ReadSession } from "../text/block-batch.js";
 import { showBeginning, textReader } from "../text/text-batches.js";
@@ -13,10 +13,11 @@ import type { TextInput } from "../text/text-input.js";
 import { plainInputOf, rulesOf } from "../text/text-input.js";
 import { CsvRecords } from "./csv-records.js";
 import { CsvSink } from "./csv-sink.js";
+import { type CsvFile, tailBytes } from "./csv-totals.js";
 import { RowStarts } from "./row-starts.js";
 export const csvReader: FormatReader<ReaderOf<"csv">> = {
   ...textReader<ReaderOf<"csv">>({
-    records: (spec, session) => new CsvRecords(spec, session),
+    records: (spec, session, input) => new CsvRecords(spec, session, fileOf(input)),
   }),
   async look(spec, input) {
     const { records } = await beginTable(spec, input);
@@ -33,14 +34,48 @@ export const csvWriter: FormatWriter<CsvWriterSpec> = {
     new CsvSink(`${fileStem}.csv`, spec, basename(fileStem) === mainOutputName && !("takesRows" in spec)),
 };
 
+function fileOf(input: OpenInput): CsvFile {
+  const { range } = input.file;
+  return {
+    input,
+    async *rows(spec) {
+      using whole = await openRange({ ...range, start: 0, end: range.fileBytes });
+      const [session, warn] = [new ReadSession(true), (): void => undefined];
+      const context = { session, warn, recordBytesMax, blockBytes: undefined, memory: undefined };
+      for await (const { records } of csvReader.read(spec, whole, context)) yield records as string[][];
+    },
+  };
+}
+
+/** Warns of the row of totals that a task would find only after all other rows. It skips files whose end is costly to reach. */
+export async function lookAtEnd(spec: CsvReaderSpec, range: OpenableRange, warn: Warn): Promise<void> {
+  if (range.open !== undefined || spec.totals !== undefined) return;
+  using input = await openRange(range);
+  if (input.isCompressed) return;
+  const { text, records, first } = await beginTable(spec, input, warn);
+  const start = Math.max(first, range.fileBytes - tailBytes);
+  if (text.form.endsInReturns || text.form.encoding?.keepsAscii === false) return;
+  const tail = await bytesAt(input.file, start, range.fileBytes - start);
+  const bytes = start === first ? tail : tail.subarray(tail.indexOf(10) + 1);
+  const offset = range.fileBytes - bytes.length;
+  const block = { bytes, length: bytes.length, offset, isLast: true, putBack: () => undefined };
+  await records.prepare(block, range.path, text.form);
+}
+
 /** Finds the dialect of a file, and the position of its first row. */
 async function beginTable(
   spec: CsvReaderSpec,
   input: OpenInput,
+  warn?: Warn,
 ): Promise<{ readonly text: TextInput; readonly records: CsvRecords; readonly first: number }> {
   const text = await plainInputOf(input, spec);
-  const records = new CsvRecords(spec, new ReadSession(false));
-  const context = { path: input.file.range.path, decoding: rulesOf(spec, text.form), recordBytesMax };
+  const records = new CsvRecords(spec, new ReadSession(false), fileOf(input));
+  const context = {
+    path: input.file.range.path,
+    decoding: rulesOf(spec, text.form),
+    recordBytesMax,
+    ...(warn && { warn }),
+  };
   return { text, records, first: await showBeginning(text, records, context) };
 }
 

@@ -8,34 +8,41 @@ import {
   FanfoldError,
   type FieldSpec,
   type GuessedSpec,
+  type GuessOptions,
+  marksOf,
   type Warn,
   withPrefix,
 } from "@fanfold/job";
-import type { FieldLayout, RecordBatch } from "@fanfold/records";
-import { type LineBlock, recordTooLarge } from "@fanfold/stores";
+import type { RecordBatch } from "@fanfold/records";
+import { type LineBlock, recordTooLarge, type TextForm } from "@fanfold/stores";
 import { ColumnNames } from "../columns/column-names.js";
 import { absentToWarnOf, seenColumns } from "../columns/optional-columns.js";
 import type { RecordMaker } from "../columns/record-makers.js";
 import { objectMaker } from "../columns/record-makers.js";
-import { commentMark, hasLetters, isBlank } from "../columns/table-header.js";
+import { commentMark, isBlank } from "../columns/table-header.js";
 import { quotedStart } from "../quoted-start.js";
 import { type BlockFormat, blockBatch, type ReadSession } from "../text/block-batch.js";
 import { ColumnRecords } from "../text/column-records.js";
 import { invalidText } from "../text/encoding-error.js";
 import { byteOrderMarkBytes, TextBlock } from "../text/text-block.js";
+import { beginningBlock } from "../text/text-input.js";
 import type { BlockContext } from "../text/text-lines.js";
-import { totalsRow } from "../text/totals-row.js";
+import { isSameRow } from "../text/totals-row.js";
 import type { CellOptions } from "../values/cell-values.js";
 import { declaredCellValue } from "../values/cell-values.js";
 import { cellOptionsOf, type TableReports } from "./cell-options.js";
 import { descriptionOf, dialectOf, oneColumn } from "./csv-dialect.js";
 import { type CsvDialect, CsvScanner, type CsvStyle } from "./csv-rows.js";
 import type { CsvSample } from "./csv-separator.js";
+import { type CsvFile, mayBeLast, totalsIn } from "./csv-totals.js";
+import { kernelLayout } from "./kernel-layout.js";
 import { furtherCellsAdvice, LateCells, withGuessedNames } from "./late-cells.js";
 import { RepeatedHeader } from "./repeated-header.js";
 import { type RowMaker, rowMaker } from "./row-maker.js";
 import { ShortenedIds, unitsRow } from "./spreadsheet-traces.js";
 
+/** Set for the last row. It is unfinished if no line end follows it. */
+type Place = "last" | "unfinished" | undefined;
 type Problem = (at: number, reason: string) => FanfoldError;
 
 /** The state that is derived from the beginning of a file. */
@@ -49,14 +56,14 @@ interface Table {
   readonly makeRow: RowMaker | undefined;
   /** The column of each declared field, or -1. */
   readonly columnsOfFields: readonly number[];
-  /** How the file writes numbers and missing values in its cells. */
-  readonly cells: CellOptions;
+  /** How the file writes the numbers and missing values of each field. */
+  readonly cells: readonly CellOptions[];
   /** Set if the fields are guessed. */
   readonly late: LateCells | undefined;
 }
 
-const lastRows = { count: 5, bytes: 16 * 1024 } as const;
-const notARow = new FanfoldError("RECORD_MALFORMED", "the line is not a whole row");
+/** Matches the files of an output. Stored ones of two columns have a row without values as one delimiter. */
+const outputFile = /[/\\]part-[\w-]+\.csv(?:\.\w+)?$/;
 
 /** Reads the rows of one file. */
 export class CsvRecords {
@@ -64,6 +71,10 @@ export class CsvRecords {
   readonly #skipsMalformed: boolean;
   readonly #spec: CsvReaderSpec & { readonly guessed?: GuessedSpec };
   readonly #session: ReadSession;
+  readonly #file: CsvFile;
+  #dataAt = 0;
+  /** The rows of totals in the block that has been prepared. */
+  #totals: readonly (readonly string[])[] = [];
   #make: RecordMaker | undefined;
   #table: Table | undefined;
   /** The format for reading rows with the WebAssembly kernels; undefined if they cannot read this file. */
@@ -74,8 +85,9 @@ export class CsvRecords {
    *
    * @throws `JOB_INVALID` for an ambiguous delimiter, or names that do not identify one column each
    */
-  constructor(spec: CsvReaderSpec, session: ReadSession) {
+  constructor(spec: CsvReaderSpec, session: ReadSession, file: CsvFile) {
     checkSpec(spec);
+    this.#file = file;
     this.#skipsMalformed = session.skipsMalformed;
     this.spansLines = spec.isMultiline;
     this.#spec = spec;
@@ -107,6 +119,7 @@ export class CsvRecords {
     if (dialect.warning !== undefined) warn({ ...dialect.warning, topic: "dialect" });
     this.#table = this.#tableOf(head.named(dialect), data, { problem, warn });
     this.#quick = this.#quickFormat(this.#table);
+    this.#dataAt = dataAt;
     return dataAt;
   }
 
@@ -123,42 +136,28 @@ export class CsvRecords {
     return this.#table!.dialect.style;
   }
 
-  /** @throws `RECORD_MALFORMED`, `INPUT_ENCODING`, `RECORD_TOO_LARGE`. */
-  batch(block: LineBlock, context: BlockContext): RecordBatch {
-    const { dialect, ids, warn } = this.#table!;
-    const shortened = ids.inBlock(block);
-    if (shortened !== undefined) warn({ code: "PRECISION_LOST", topic: "ids", text: shortened });
-    const totals = block.isLast
-      ? (totalsRow(block, dialect.style.comment) ?? this.#oddLastRow(block))
-      : undefined;
-    if (totals !== undefined) warn({ code: "ROW_NOT_DATA", topic: "totals", text: totals });
-    const quick = this.#quick;
-    if (quick === undefined) return this.#rows(block, context);
-    return blockBatch(quick, block, context, this.#session);
+  prepare(block: LineBlock, _path: string, form: TextForm): Promise<void> | undefined {
+    const [spec, table] = [this.#spec, this.#table!];
+    this.#totals = [];
+    if (spec.totals === "keep" || !mayBeLast(block, spec, this.#file)) return undefined;
+    const { late, columnsOfFields } = table;
+    const isOdd = (row: readonly string[]): boolean =>
+      !this.#skipsMalformed && late?.hasUnreadWord((index) => row[columnsOfFields[index]!] ?? "") === true;
+    const { bytes, length } = beginningBlock(block.bytes.subarray(0, block.length), true, form).block;
+    const lines = { ...block, bytes, length };
+    return totalsIn(lines, spec, this.#file, { ...table, dataAt: this.#dataAt, isOdd })?.then((rows) => {
+      this.#totals = rows;
+    });
   }
 
-  /** Returns a warning if one of the last rows does not fit a field that no step reads. Summaries stand there, under any label. */
-  #oddLastRow({ bytes, length }: LineBlock): string | undefined {
-    const { late, scanner, columnsOfFields, dialect } = this.#table!;
-    if (late === undefined || this.#session.reads === undefined || this.#skipsMalformed) return undefined;
-    const tail = bytes
-      .toString("utf8", Math.max(0, length - lastRows.bytes), length)
-      .trimEnd()
-      .split(/\r?\n/);
-    for (const line of tail.slice(length > lastRows.bytes ? 1 : 0).slice(-lastRows.count)) {
-      // The line may be the end of a cell with line breaks.
-      const [row] = scanner.scan(
-        line,
-        true,
-        () => notARow,
-        () => undefined,
-      ).rows;
-      if (row?.length !== dialect.columns.names.length || this.#table!.header.match(row)) continue;
-      const field = late.unreadMisfit((index) => row[columnsOfFields[index]!] ?? "");
-      if (field !== undefined)
-        return `the row ${quotedStart(line)} is read as a record, although its ${JSON.stringify(field)} is unlike that of the first rows; if it is a summary, remove it or skip it with skipBadRecords`;
-    }
-    return undefined;
+  /** @throws `RECORD_MALFORMED`, `INPUT_ENCODING`, `RECORD_TOO_LARGE`. */
+  batch(block: LineBlock, context: BlockContext): RecordBatch {
+    const { ids, warn } = this.#table!;
+    const shortened = ids.inBlock(block);
+    if (shortened !== undefined) warn({ code: "DATA_UNUSUAL", topic: "ids", text: shortened });
+    const quick = this.#quick;
+    if (quick === undefined || this.#totals.length > 0) return this.#rows(block, context);
+    return blockBatch(quick, block, context, this.#session);
   }
 
   #tableOf(dialect: CsvDialect, data: CsvSample, { problem, warn }: TableReports): Table {
@@ -172,23 +171,28 @@ export class CsvRecords {
       );
     const missing = fields.find(({ isOptional }, index) => !isOptional && columnsOfFields[index] === -1);
     if (missing !== undefined && hasData) throw problem(0, missingColumn([missing], columns));
-    const isRead = (name: string): boolean =>
-      guessed === undefined || this.#session.reads?.includes(name) !== false;
     const lacked = fields.filter((_, index) => columnsOfFields[index] === -1);
     const missed = hasData ? absentToWarnOf(warn, seenColumns(fields, columns.names, lacked)) : [];
-    const absent = lacked.filter(({ name }) => missed.includes(name) && isRead(name));
+    const absent = lacked.filter(({ name }) => missed.includes(name));
     if (absent.length > 0)
       warn({
         code: "COLUMN_MISSING",
         topic: `fields ${absent.map(({ name }) => name)}`,
-        text: `undefined in all rows: ${missingColumn(absent, columns, guessed === undefined)}`,
+        text: missingColumn(absent, columns, guessed === undefined),
       });
-    const cells = cellOptionsOf(this.#spec, dialect, data, { problem, warn });
+    const numbers = cellOptionsOf(this.#spec, dialect, data, { problem, warn });
+    // A mark that was guessed among numbers may be a value among texts, as NA is for Namibia.
+    const ofTexts = guessed?.sampled ? (guessed.given as GuessOptions | undefined)?.nulls : this.#spec.nulls;
+    const cells = fields.map(({ name, type }) => ({
+      ...numbers,
+      nulls: marksOf(type === "string" ? ofTexts : this.#spec.nulls, name),
+    }));
     const ids = new ShortenedIds(data, dialect, this.#spec.fields);
     const shortened = ids.inHead();
-    if (shortened !== undefined) warn({ code: "PRECISION_LOST", topic: "ids", text: shortened });
+    if (shortened !== undefined) warn({ code: "DATA_UNUSUAL", topic: "ids", text: shortened });
     // A row of units needs a warning only if all fields are strings. Other types reject it as malformed.
-    const units = fields.every(({ type }) => type === "string") ? unitsRow(data, dialect) : undefined;
+    const mayHaveUnits = this.#spec.skip === undefined && fields.every(({ type }) => type === "string");
+    const units = mayHaveUnits ? unitsRow(data, dialect) : undefined;
     if (units !== undefined) warn({ code: "ROW_NOT_DATA", topic: "units", text: units });
     const header = new RepeatedHeader(this.#spec, dialect, data);
     return {
@@ -206,53 +210,9 @@ export class CsvRecords {
     };
   }
 
-  #quickFormat({
-    dialect,
-    columnsOfFields: found,
-    cells,
-    header: repeated,
-    late,
-  }: Table): BlockFormat | undefined {
-    const { style, columns, fills } = dialect;
-    const { decimal = ".", isDecimalOpen = false, nulls = [], unsettled = [] } = cells;
-    const { fields, isMultiline } = this.#spec;
-    const isOdd = style.hasUnquotedEscapes || style.hasDoubledReturns || this.#spec.emptyRows === "keep";
-    const isUsual = style.quote === '"' && !style.hasBackslashes && !style.hasBlanks && !isOdd;
-    // Kernels check for null texts only in cells that do not parse, so these must not look like values.
-    const mayBeValues = nulls.some((text) => /\d|^(?:true|false)$/i.test(text));
-    if (fields === undefined || !isUsual || mayBeValues) return undefined;
-    const fieldsOfColumns = new Map(found.map((column, field) => [column, field]));
-    if (fieldsOfColumns.has(-1) || fieldsOfColumns.size < found.length) return undefined;
-    if (style.delimiter.charCodeAt(0) > 0x7f) return undefined;
-    const width = columns.names.length;
-    const openFields = unsettled.map((field) => fields.indexOf(field));
-    const scanned = late?.scanned ?? fields;
-    // If a repeated header has a name where a number is expected, the kernel stops at that row anyway, and need not search for it.
-    const stops = scanned.some(
-      ({ name, type }) => type !== "string" && hasLetters(name) && !/^(?:t|f|true|false)$/i.test(name),
-    );
-    const names = stops ? [] : repeated.names;
-    const field = scanned.findIndex(({ type }, index) => type === "string" && names[found[index]!] !== "");
-    const header = names.length === 0 ? undefined : { field, names: names.filter((name) => name !== "") };
-    if (header?.field === -1) return undefined;
-    const layout: FieldLayout = {
-      kind: "delimited",
-      fields: scanned,
-      delimiter: style.delimiter,
-      columns: columns.names.map((_, index) => fieldsOfColumns.get(index) ?? -1),
-      rowFields: width,
-      rowFieldsMin: fills ? 0 : width,
-      isMultiline,
-      cells: {
-        decimal,
-        isDecimalOpen,
-        openFields,
-        nulls,
-        comment: style.comment,
-        header,
-        watches: late && (() => late.watches),
-      },
-    };
+  #quickFormat(table: Table): BlockFormat | undefined {
+    const layout = kernelLayout(this.#spec, table);
+    if (layout === undefined) return undefined;
     const made = new ColumnRecords(layout, "object", this.#session.reads);
     return {
       layout,
@@ -291,6 +251,7 @@ export class CsvRecords {
       const start = starts[index]!;
       const end = starts[index + 1] ?? used;
       if (isBlank(row[0]!) && this.#isBlankRow(row, text.text.slice(start, end))) continue;
+      if (this.#totals.length > 0 && this.#totals.some((totals) => isSameRow(totals, row))) continue;
       const repeated = header.match(row);
       if (repeated !== undefined && header.isSkipped(warn)) {
         if (repeated === "same") continue;
@@ -303,7 +264,8 @@ export class CsvRecords {
       const mayBeInvalid = checksBytes && row.some((cell) => cell.includes("\uFFFD"));
       const error = mayBeInvalid ? invalidRow(text, block, [start, end], context) : undefined;
       const isLastRow = block.isLast && end === text.text.length;
-      const made = error === undefined ? this.#made(row, start, isLastRow, problem) : { error };
+      const place = !isLastRow ? undefined : text.text.endsWith("\n") ? "last" : "unfinished";
+      const made = error === undefined ? this.#made(row, start, place, problem) : { error };
       if (made.error !== undefined) {
         if (skip === undefined) throw made.error;
         malformed.push(made.error);
@@ -316,14 +278,14 @@ export class CsvRecords {
     return { path, records, offsetOf, inputBytes, ...(malformed.length === 0 ? {} : { malformed }) };
   }
 
-  /**
-   * Whether a row has only delimiters, as spreadsheets write an empty row. A single delimiter still counts as
-   * a row, because earlier releases of `csv()` wrote a pair of empty strings that way.
-   */
+  /** Whether a row has only delimiters, as spreadsheets write an empty row. */
   #isBlankRow(row: readonly string[], text: string): boolean {
     const { columns, style } = this.#table!.dialect;
     if (this.#spec.emptyRows === "keep") return false;
-    const mayBe = row.length === 1 ? columns.names.length > 1 : row.length > 2;
+    const mayBe =
+      row.length === 1
+        ? columns.names.length > 1
+        : row.length > 2 || !outputFile.test(this.#file.input.file.range.path);
     return mayBe && row.every(isBlank) && (style.quote === null || !text.includes(style.quote));
   }
 
@@ -331,12 +293,12 @@ export class CsvRecords {
   #made(
     row: string[],
     at: number,
-    isLast: boolean,
+    place: Place,
     problem: Problem,
   ): { readonly record?: unknown; readonly error?: FanfoldError } {
     const { dialect, makeRow } = this.#table!;
     const width = dialect.columns.names.length;
-    if (row.length !== width && !isFilled(row, dialect)) return this.#madeOfOdd(row, at, isLast, problem);
+    if (row.length !== width && !isFilled(row, dialect)) return this.#madeOfOdd(row, at, place, problem);
     const { fields } = this.#spec;
     if (fields === undefined) return { record: makeRow?.(row) ?? row };
     try {
@@ -347,24 +309,19 @@ export class CsvRecords {
     }
   }
 
-  /**
-   * Handles a row of the wrong width. A short row is padded with empty cells and a warning, unless the job
-   * sets `fill` or `strict`, or skips bad records.
-   */
+  /** Handles a row of the wrong width. A short one is padded for a run that goes on after its warning. */
   #madeOfOdd(
     row: string[],
     at: number,
-    isLast: boolean,
+    place: Place,
     problem: Problem,
   ): { readonly record?: unknown; readonly error?: FanfoldError } {
     const { dialect, warn } = this.#table!;
     const { fill, strict } = this.#spec;
-    const reason = wrongWidth(row, dialect, this.#spec, isLast);
+    const reason = wrongWidth(row, dialect, this.#spec, place);
     const lacking = dialect.columns.names.length - row.length;
     const isRead = lacking > 0 && fill === undefined && strict !== true && !this.#skipsMalformed;
-    const made = isRead
-      ? this.#made(row.concat(new Array(lacking).fill("")), at, isLast, problem)
-      : undefined;
+    const made = isRead ? this.#made(row.concat(new Array(lacking).fill("")), at, place, problem) : undefined;
     if (lacking < 0 && this.#table!.late !== undefined)
       return { error: problem(at, `${reason}; ${furtherCellsAdvice(row, dialect, this.#spec)}`) };
     if (made === undefined || made.error !== undefined) return { error: problem(at, reason) };
@@ -372,7 +329,7 @@ export class CsvRecords {
     warn({
       code: "ROW_INCOMPLETE",
       topic: "short",
-      text: `the row ${shown} is read with empty cells at its end: it has ${reason}; to reject such rows, use csv({ fill: false })`,
+      text: `the row ${shown} has ${reason}`,
     });
     return made;
   }
@@ -386,7 +343,9 @@ export class CsvRecords {
     const values = fields.map((field, index) => {
       const text = row[columnsOfFields[index]!];
       if (text !== undefined)
-        return late ? late.valueOf(text, index, problem) : declaredCellValue(text, field, cells, problem);
+        return late
+          ? late.valueOf(text, index, problem)
+          : declaredCellValue(text, field, cells[index]!, problem);
       if (field.isOptional) return undefined;
       throw problem(missingColumn([field], dialect.columns));
     });
@@ -422,7 +381,7 @@ function wrongWidth(
   row: readonly string[],
   { columns }: CsvDialect,
   { isMultiline }: CsvReaderSpec,
-  isLast: boolean,
+  place: Place,
 ): string {
   const width = columns.names.length;
   const found = `${row.length} ${row.length === 1 ? "field" : "fields"} for ${width} ${width === 1 ? "column" : "columns"}`;
@@ -433,10 +392,11 @@ function wrongWidth(
   if (comment !== undefined) return `${found}; to skip such lines, use csv({ comment: "${comment}" })`;
   // Recognize a footer such as "(2 rows)" or "Total: 17". A single word may instead be the start of a
   // truncated row.
-  if (isLast && row.length === 1 && /[\s(]/.test(row[0]!))
+  if (place !== undefined && row.length === 1 && /[\s(]/.test(row[0]!))
     return `${found}; the last line seems to be a footer: remove it from the file, or use csv({ comment: ${JSON.stringify(row[0])} })`;
+  const cut = place === "unfinished" ? "; the file ends within this row, and seems to be cut off" : "";
   const broken = isMultiline ? "" : "; if a field has a line break, remove multiline: false";
-  return `${found}; if the missing ones are empty, use csv({ fill: true })${broken}`;
+  return `${found}${cut}; if the missing ones are empty, use csv({ fill: true })${broken}`;
 }
 
 function missingColumn(fields: readonly FieldSpec[], columns: ColumnNames, doubtsHeader = true): string {

@@ -175,7 +175,7 @@ export class CsvSink implements RecordSink {
     const texts = cells.map((cell, index) => this.#cells.textOf(cell, path, columns?.[index]));
     // Quote the first cell of an all-empty row. Otherwise it would look like an empty line or a spreadsheet's
     // empty row, and readers would skip it.
-    if (texts.length !== 2 && !texts.some((text) => text !== "")) texts[0] = this.#cells.emptyText;
+    if (!texts.some((text) => text !== "")) texts[0] = this.#cells.emptyText;
     return `${texts.join(this.#delimiter)}\n`;
   }
 }

@@ -1,8 +1,6 @@
 /**
  * Reads the cells of guessed fields, which may differ from those of the sample. A cell is read as it would be within the
  * sample, if the earlier rows would keep their values. Otherwise a message names it, and prints the call that corrects the guess.
- *
- * Releases have read some such cells without complaint, such as `007` and an empty text. Those keep their values, with a warning.
  */
 import {
   type ColumnSpec,
@@ -14,7 +12,6 @@ import {
   isDateType,
   literal,
   type Warn,
-  type WarningCode,
 } from "@fanfold/job";
 import type { CellWatch } from "@fanfold/records";
 import { ColumnNames } from "../columns/column-names.js";
@@ -47,7 +44,8 @@ function isUsualNumber(text: string, { decimal, isDecimalOpen, currency, nulls }
 }
 
 interface TableStyle {
-  readonly cells: CellOptions;
+  /** The options of each field. */
+  readonly cells: readonly CellOptions[];
   readonly delimiter: string;
   readonly warn: Warn;
 }
@@ -57,13 +55,14 @@ const refused = new FanfoldError("RECORD_MALFORMED", "the cell does not have its
 const refuse: CellProblem = () => refused;
 
 export class LateCells {
-  /** The cells of each field that may need a warning. A watch ends with the first one. */
+  /** The cells of each field that a kernel must not read. The watch of an empty field ends with its first value. */
   readonly watches: (CellWatch | undefined)[];
   readonly #fields: readonly FieldSpec[];
   readonly #sampled: readonly (ColumnSpec | undefined)[];
   readonly #areRead: readonly boolean[];
+  readonly #arePercents: readonly boolean[];
   readonly #style: TableStyle;
-  readonly #guessedNulls: readonly string[];
+  readonly #guessesNulls: boolean;
   readonly #skipsMalformed: boolean;
 
   constructor(fields: readonly FieldSpec[], guessed: GuessedSpec, style: TableStyle, session: ReadSession) {
@@ -71,134 +70,96 @@ export class LateCells {
     const [empty, reads] = [new Set(guessed.empty), session.reads && new Set(session.reads)];
     this.#fields = fields;
     this.#style = style;
-    const { nulls: given = [] }: GuessOptions = guessed.given ?? {};
-    this.#guessedNulls = (style.cells.nulls ?? []).filter((mark) => !given.includes(mark));
+    this.#guessesNulls = (guessed.given as GuessOptions | undefined)?.nulls?.length !== 0;
     this.#skipsMalformed = session.skipsMalformed;
     this.#sampled = fields.map(({ name }) => sampled.get(name));
     this.#areRead = fields.map(({ name }) => reads?.has(name) ?? true);
+    this.#arePercents = fields.map(({ name }) => guessed.percents?.includes(name) === true);
     this.watches = this.#sampled.map((field, index) => {
       if (field === undefined || !this.#areRead[index]) return undefined;
-      if (field.type === "string")
-        return empty.has(field.name) ? "values" : field.isOptional ? undefined : "empty";
-      return isNumberType(field.type) ? "codes" : undefined;
+      return empty.has(field.name) ? "values" : isNumberType(field.type) ? "codes" : undefined;
     });
   }
 
-  /** The fields for a kernel, which must keep an empty text empty if the sample had none, and need not parse unread dates. */
-  get scanned(): readonly FieldSpec[] {
-    return this.#fields.map((field, index) => {
-      const sampled = this.#sampled[index];
-      if (sampled === undefined) return field;
-      if (isDateType(field.type) && !this.#areRead[index])
-        return { name: field.name, type: "string", isOptional: true };
-      return field.type === "string" && field.isOptional && !sampled.isOptional
-        ? { ...field, isOptional: false }
-        : field;
-    });
+  /** The fields for a kernel, which need not parse unread dates. Undefined if percentages are read, which no kernel knows. */
+  get scanned(): readonly FieldSpec[] | undefined {
+    if (this.#arePercents.some((is, index) => is && this.#areRead[index])) return undefined;
+    return this.#fields.map((field, index) =>
+      this.#sampled[index] && !this.#areRead[index] && (isDateType(field.type) || this.#arePercents[index])
+        ? { name: field.name, type: "string", isOptional: true }
+        : field,
+    );
+  }
+
+  /** Whether a text is missing in a field, although the options may not list it. */
+  isMark(text: string, index: number): boolean {
+    return this.#guessesNulls && (this.#sampled[index]?.type ?? "string") !== "string" && nullText.test(text);
   }
 
   /** @throws the error of `problem` */
   valueOf(given: string, index: number, problem: CellProblem): unknown {
     const field = this.#fields[index]!;
     const sampled = this.#sampled[index];
-    const { cells } = this.#style;
+    const cells = this.#style.cells[index]!;
     if (sampled === undefined) return declaredCellValue(given, field, cells, problem);
     // Within the sample, no cell of such a field would have mattered.
     if (!this.#areRead[index] && !this.#skipsMalformed) return field.isOptional ? undefined : given;
     if (field.type === "string") {
-      if (this.watches[index] !== undefined) this.#seeText(given, index);
-      if (!sampled.isOptional && this.#guessedNulls.includes(given))
-        this.#style.warn({
-          code: "NULL_AMBIGUOUS",
-          topic: `marks ${field.name}`,
-          text: `the field ${JSON.stringify(field.name)} has ${quotedStart(given)}, which is read as missing, as in other columns; to keep it as text in all columns, use ${guessCall({ nulls: [] })}`,
-        });
-      return given === "" && !sampled.isOptional ? given : cellValue(given, field, cells, problem);
+      if (this.watches[index] !== undefined) this.#seeText(given.trim(), index);
+      return cellValue(given, field, cells, problem);
     }
-    if (field.type === "number" && isUsualNumber(given, cells)) return Number(given);
+    const isPercent = this.#arePercents[index];
+    if (field.type === "number" && !isPercent && isUsualNumber(given, cells)) return Number(given);
     const text = given.trim();
-    if (nullText.test(text)) return this.#missing(text, sampled);
+    if (text === "" || cells.nulls?.includes(text) || this.isMark(text, index)) return undefined;
+    const isCode =
+      isNumberType(field.type) && (sampled.type === "int32" ? codeShape : leadingZero).test(text);
+    if (isCode || text.endsWith("%") !== isPercent) throw this.#misfit(text, index, "", problem);
     const value = tried(text, field, cells);
-    if (value === refused) return this.#inOtherNotation(text, index, problem);
-    if (
-      this.watches[index] === "codes" &&
-      value !== undefined &&
-      (sampled.type === "int32" ? codeShape : leadingZero).test(text)
-    )
-      this.#endWatch(
-        index,
-        "NUMBER_AMBIGUOUS",
-        `has ${quotedStart(text)}, which is read as ${value}; if it is a code, use ${declaring(field, "string?")}`,
-      );
-    return value;
+    return value === refused ? this.#inOtherNotation(text, index, problem) : value;
   }
 
-  /** Returns a field of numbers or dates that no step reads, and whose cell is a word. */
-  unreadMisfit(cellOf: (index: number) => string): string | undefined {
-    return this.#fields.find((field, index) => {
+  /** Whether a field of numbers or dates that no step reads has a word. */
+  hasUnreadWord(cellOf: (index: number) => string): boolean {
+    return this.#fields.some((field, index) => {
+      if (this.#sampled[index] === undefined || this.#areRead[index] || field.type === "string") return false;
       const text = cellOf(index).trim();
-      const isUnread = this.#sampled[index] !== undefined && !this.#areRead[index] && field.type !== "string";
       return (
-        isUnread &&
         /\p{L}{3}/u.test(text) &&
         !nullText.test(text) &&
-        tried(text, field, this.#style.cells) === refused
+        tried(text, field, this.#style.cells[index]!) === refused
       );
-    })?.name;
-  }
-
-  #missing(text: string, { name, type, isOptional }: ColumnSpec): number | undefined {
-    const { cells, warn } = this.#style;
-    const isNan = type === "number" && /^nan$/i.test(text);
-    if (cells.nulls?.includes(text) || !(isNan || (isNumberType(type) && !isOptional))) return undefined;
-    const call = guessCall({ nulls: [...(cells.nulls ?? []), text] });
-    if (!isNan) {
-      const found = `the field ${JSON.stringify(name)} has ${quotedStart(text)}, which is read as missing, although its first rows have only numbers; + then gives NaN. To confirm that, use ${call}`;
-      warn({ code: "NULL_AMBIGUOUS", topic: `marks ${name}`, text: found });
-      return undefined;
-    }
-    warn({
-      code: "NULL_AMBIGUOUS",
-      topic: "NaN",
-      text: `the field ${JSON.stringify(name)} has ${quotedStart(text)}, which is read as a number; if it stands for a missing value, use ${call}`,
     });
-    return Number.NaN;
   }
 
-  #seeText(given: string, index: number): void {
-    const field = this.#fields[index]!;
-    if (this.watches[index] === "empty") {
-      if (given === "")
-        this.#endWatch(
-          index,
-          "NULL_AMBIGUOUS",
-          `has an empty cell, which is read as "" because its first rows have none; to read it as missing, use ${declaring(field, "string?")}`,
-        );
-      return;
-    }
-    const text = given.trim();
+  #seeText(text: string, index: number): void {
+    const [{ name }, { cells, delimiter, warn }] = [this.#fields[index]!, this.#style];
     if (text === "" || nullText.test(text)) return;
-    const call = typedCall(text, field.name, this.#style);
-    this.#endWatch(
-      index,
-      "TYPES_MIXED",
-      call &&
-        `is empty in its first rows, so ${quotedStart(text)} is read as text; to convert it, use ${call}`,
-    );
+    this.watches[index] = undefined;
+    const call = typedCall(text, name, cells[index]!, delimiter);
+    if (call === undefined) return;
+    warn({
+      code: "TYPES_MIXED",
+      topic: `late ${name}`,
+      text: `the field ${JSON.stringify(name)} has ${quotedStart(text)}, but is empty in the rows that decide its type; to convert it, use ${call}; to read it as text, use ${declaring({ name }, "string?")}`,
+    });
   }
 
-  #endWatch(index: number, code: WarningCode, warning: string | undefined): void {
-    const { name } = this.#fields[index]!;
-    if (warning !== undefined)
-      this.#style.warn({ code, topic: `late ${name}`, text: `the field ${JSON.stringify(name)} ${warning}` });
-    this.watches[index] = undefined;
+  #misfit(text: string, index: number, advice: string, problem: CellProblem): FanfoldError {
+    const field = this.#fields[index]!;
+    const numbers = this.#arePercents[index] ? "percentages" : "numbers";
+    const others = isDateType(field.type) ? "dates" : field.type === "boolean" ? "booleans" : numbers;
+    const asNumber = advice === "" && others === numbers && /^[\d+-][\d.e]*%?$/i.test(text);
+    return problem(
+      `the field ${JSON.stringify(field.name)} is ${quotedStart(text)}, unlike the ${others} in its first rows; ${asNumber ? `if it is a number, use ${declaring(field, "number?")}; ` : advice}to read the field as text, use ${declaring(field, "string?")}`,
+    );
   }
 
   /** Whole numbers do not show the decimal separator, nor small ones that of thousands, nor days that times may follow. */
   #inOtherNotation(text: string, index: number, problem: CellProblem): unknown {
-    const [field, sampled, { cells, delimiter }] = [this.#fields[index]!, this.#sampled[index]!, this.#style];
+    const [field, sampled, cells] = [this.#fields[index]!, this.#sampled[index]!, this.#style.cells[index]!];
     if (field.type === "number" && cells.decimal === undefined && !isAmbiguous(text)) {
-      const mayHaveCommas = sampled.type === "int32" && delimiter === ";";
+      const mayHaveCommas = sampled.type === "int32" && this.#style.delimiter === ";";
       for (const decimal of mayHaveCommas ? ([".", ","] as const) : (["."] as const)) {
         const value = tried(text, field, { ...cells, decimal });
         if (value !== refused) return value;
@@ -206,10 +167,7 @@ export class LateCells {
     }
     const date = field.type === "date" ? guessedDateValue(text, field) : undefined;
     if (date !== undefined) return date;
-    const others = isDateType(field.type) ? "dates" : field.type === "boolean" ? "booleans" : "numbers";
-    throw problem(
-      `the field ${JSON.stringify(field.name)} is ${quotedStart(text)}, unlike the ${others} in its first rows; ${adviceOn(text, field, sampled, cells)}to read the field as text, use ${declaring(field, "string?")}`,
-    );
+    throw this.#misfit(text, index, adviceOn(text, field, sampled, cells), problem);
   }
 }
 
@@ -253,9 +211,9 @@ function declaring({ name }: Pick<FieldSpec, "name">, type: string, others: obje
 }
 
 /** Returns the call that gives a field the type of this text; undefined for ordinary text. */
-function typedCall(text: string, name: string, { cells, delimiter }: TableStyle): string | undefined {
+function typedCall(text: string, name: string, cells: CellOptions, delimiter: string): string | undefined {
   if (/^(?:true|false)$/i.test(text)) return declaring({ name }, "boolean?");
-  if (numberTextOf(text, cells) !== undefined)
+  if (numberTextOf(text.replace(/ ?%$/, ""), cells) !== undefined)
     return codeShape.test(text)
       ? undefined
       : declaring({ name }, /^-?\d{16,}$/.test(text) ? "bigint?" : "number?");

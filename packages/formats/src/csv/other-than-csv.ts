@@ -52,7 +52,5 @@ const lookalikes: readonly (readonly [start: RegExp, name: string])[] = [
 export function lookalikeOf(text: string): string | undefined {
   const start = text.slice(0, 1024);
   const name = lookalikes.find(([pattern]) => pattern.test(start))?.[1];
-  return (
-    name && `it is read as CSV, but seems to be ${name}; convert it, or use csv({ skip: 0 }) if it is CSV`
-  );
+  return name && `it seems to be ${name}, and not CSV; convert it, or use csv({ skip: 0 }) if it is CSV`;
 }

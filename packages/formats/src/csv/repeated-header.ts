@@ -48,35 +48,25 @@ export class RepeatedHeader {
     return known.size === found.size && cells.every((cell) => known.has(cell)) ? "reordered" : undefined;
   }
 
-  /**
-   * Whether a repeated header is skipped. In a table of words it may be data, like `word` in a word list. It
-   * is then kept, with a warning.
-   */
+  /** Whether a repeated header is skipped. In a single column of words it may be data, like `word` in a word list. */
   isSkipped(warn: Warn): boolean {
     this.#isSkipped ??= this.#cannotBeData();
     if (this.#isSkipped || this.#spec.skip !== undefined) return this.#isSkipped;
-    const { columns, headerLine } = this.#dialect;
-    const advice =
-      columns.names.length > 1 ? `use csv({ skip: ${Math.max(0, headerLine - 1)} })` : "skip it in map";
-    const found = `a row repeats the header ${quotedStart(this.#text)} and is read as a record`;
     warn({
-      code: "ROW_NOT_DATA",
-      topic: "header",
-      text: `${found}; if it is the header of an appended file, ${advice}`,
+      code: "HEADER_AMBIGUOUS",
+      topic: "repeated",
+      text: `a row repeats the header ${quotedStart(this.#text)}; if it is the header of an appended file, use csv({ repeatedHeaders: "skip" }); if it is data, use csv({ repeatedHeaders: "keep" })`,
     });
     return false;
   }
 
   #cannotBeData(): boolean {
-    const { skip, fields = [] } = this.#spec;
+    const { repeatedHeaders, fields = [] } = this.#spec;
     const { columns, style } = this.#dialect;
-    if (skip !== undefined && columns.names.length > 1) return true;
-    if (fields.some(({ name, type }) => type !== "string" && hasLetters(name) && columns.indexOf(name) >= 0))
-      return true;
+    if (repeatedHeaders === "skip" || columns.names.length > 1) return true;
+    if (fields.some(({ name, type }) => type !== "string" && columns.indexOf(name) >= 0)) return true;
     const text = `${this.#text}\n${this.#data.text}`;
-    const { rows } = tryStyle({ ...this.#data, text }, style);
-    const end = rows.findIndex((row) => this.match(row) === "reordered");
-    return hasNameAboveNumbers(end < 0 ? rows : rows.slice(0, end));
+    return hasNameAboveNumbers(tryStyle({ ...this.#data, text }, style).rows);
   }
 }
 

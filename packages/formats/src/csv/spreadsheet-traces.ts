@@ -1,8 +1,8 @@
 /**
  * Warns about artifacts of spreadsheets in a table: shortened ids and rows of units. Either may also be real
- * data, so they are read unchanged. Nothing here runs per row.
+ * data. Nothing here runs per row.
  */
-import type { FieldSpec } from "@fanfold/job";
+import { type FieldSpec, literal } from "@fanfold/job";
 import type { LineBlock } from "@fanfold/stores";
 import { isBlank, isNumeric } from "../columns/table-header.js";
 import { isShortenedId, shortenedIdAdvice } from "../values/whole-numbers.js";
@@ -97,7 +97,10 @@ function isMeasurement(cell: string): boolean {
 const unit = /^(?!(?:#?n\/?a|null|nil|none|nan|-?inf|\\n|[-?.]+)$)(?:\S{1,6}|\[.+\]|\(.+\))$/i;
 
 /** Returns a warning if the first row has no digit, and a unit above a column of numbers. */
-export function unitsRow({ text }: CsvSample, { columns, style }: CsvDialect): string | undefined {
+export function unitsRow(
+  { text }: CsvSample,
+  { columns, style, headerLine }: CsvDialect,
+): string | undefined {
   if (!/^[^\d\n]+\n[^\d\n]*\d/.test(text)) return undefined;
   const [first = [], ...others] = tryStyle({ text: text.slice(0, sampleChars), isWhole: false }, style).rows;
   const column = first.findIndex((cell, index) => {
@@ -105,5 +108,6 @@ export function unitsRow({ text }: CsvSample, { columns, style }: CsvDialect): s
     return unit.test(cell) && !/\d/.test(cell) && below.length > 1 && below.every(isNumeric);
   });
   if (column < 0) return undefined;
-  return `the first record has ${JSON.stringify(first[column])} above the numbers of "${columns.names[column]}"; if it is a row of units, skip it in map`;
+  const header = literal(columns.names);
+  return `the first record has ${JSON.stringify(first[column])} above the numbers of "${columns.names[column]}"; if it is a row of units, use csv({ header: ${header}, skip: ${headerLine + 1} }); if it is data, use csv({ skip: ${Math.max(0, headerLine - 1)} })`;
 }

@@ -21,7 +21,6 @@ import type { Column as BatchColumn, RecordBatch } from "@fanfold/records";
 import { inputName } from "@fanfold/stores";
 import { ColumnsBatch } from "../columns/table-columns.js";
 import { boundsOfValue, type FieldBounds, mayMatch } from "../columns/value-bounds.js";
-import { warnOnce } from "../reader-warning.js";
 import { cellValue, declaredCellValue } from "../values/cell-values.js";
 import { isWholeDay } from "../values/whole-days.js";
 import { folderDate, folderValues } from "./folder-names.js";
@@ -75,6 +74,11 @@ export function folderNulls(reader: ReaderSpec, name: string): readonly string[]
   return ["string", "any", "bytes"].includes(columnOf(reader, name).type) ? nulls : [duckdbNull, ...nulls];
 }
 
+/** Whether `NULL` may be a text or a missing value, because neither the column's type nor the option `nulls` decides. */
+function isOpenNull(reader: ReaderSpec, name: string, text: string | null | undefined): boolean {
+  return text === duckdbNull && reader.folders?.nulls === undefined && columnOf(reader, name).isOptional;
+}
+
 /** Returns a test of whether a file may hold a row that meets the conditions, judging only by its folders. */
 export function folderMayMatch(
   reader: ReaderSpec,
@@ -87,6 +91,7 @@ export function folderMayMatch(
     try {
       for (const name of names.filter((each) => texts.has(each))) {
         const text = texts.get(name)!;
+        if (isOpenNull(reader, name, text)) continue;
         const own = text === null || folderNulls(reader, name).includes(text) ? null : text;
         const problem = (reason: string): FanfoldError => new FanfoldError("RECORD_MALFORMED", reason);
         bounds.set(name, boundsOfValue(valueOfText(own, columnOf(reader, name), problem, reader)));
@@ -147,17 +152,14 @@ export class FolderColumns {
             details: { path, retry: "never" },
           });
         if (text === undefined) throw problem(`no folder is named ${column.name}=…`);
-        const isNull = text === null || folderNulls(this.#reader, column.name).includes(text);
-        if (!isNull && text === duckdbNull && this.#reader.folders?.nulls === undefined)
-          this.#warnOfNull(column);
+        // Fanfold and Spark, whose files are named so, give the folder of missing values another name.
+        const isNull =
+          text === null ||
+          folderNulls(this.#reader, column.name).includes(text) ||
+          (isOpenNull(this.#reader, column.name, text) && !/[/\\]part-[^/\\]*$/.test(path));
         return [column.name, valueOfText(isNull ? null : text, column, problem, this.#reader)];
       }),
     );
-  }
-
-  #warnOfNull({ name }: Column): void {
-    const message = `the folder ${name}=NULL is read as the text "NULL", but DuckDB uses that name for null values; give inFolders the option nulls: ["NULL"] if it means null, or nulls: [] if it is text`;
-    warnOnce(this.#reader, { code: "NULL_AMBIGUOUS", topic: `null ${name}`, text: message });
   }
 }
 

@@ -91,7 +91,7 @@ function lookForOtherRows(
   { path, warn }: BlockContext,
 ): void {
   const { bytes, length, isLast } = block;
-  const totals = isLast ? totalsRow(block, null) : undefined;
+  const totals = isLast ? totalsRow(block, delimiter) : undefined;
   if (totals !== undefined) warn?.({ code: "ROW_NOT_DATA", topic: "totals", text: `${path}: ${totals}` });
   const hasEmptyRow = (start: number): boolean => {
     const text = bytes.toString("utf8", start, Math.min(length, start + edgeBytes));

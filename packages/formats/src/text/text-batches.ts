@@ -2,7 +2,7 @@
 
 import type { ReaderSpec } from "@fanfold/job";
 import type { RecordBatch } from "@fanfold/records";
-import type { LineBlock } from "@fanfold/stores";
+import type { LineBlock, TextForm } from "@fanfold/stores";
 import { blockBytesDefault, LineBlocks, recordTooLarge, textHeadBytes } from "@fanfold/stores";
 import type { FormatReader, ReadContext } from "../format.js";
 import type { OpenInput } from "../open-input.js";
@@ -32,7 +32,7 @@ export interface BlockRecords {
    */
   begin?(beginning: LineBlock, context: FileContext): number | undefined;
   /** Loads what `batch` needs for a block. */
-  prepare?(block: LineBlock, path: string): Promise<void> | undefined;
+  prepare?(block: LineBlock, path: string, form: TextForm): Promise<void> | undefined;
   /** Whether a record may have several lines. Ranges are then cut exactly between records. */
   readonly spansLines?: boolean;
 }
@@ -47,7 +47,7 @@ export function lineRecords(parse: BatchParser, { skipsMalformed }: ReadSession)
 
 /** The parts of reading that differ between text formats. */
 export interface TextParsing<Spec> {
-  records(spec: Spec, session: ReadSession): BlockRecords;
+  records(spec: Spec, session: ReadSession, input: OpenInput): BlockRecords;
   /** Opens the input as text. Default: with the file's own lines. */
   open?(input: OpenInput, spec: Spec): Promise<TextInput>;
 }
@@ -67,7 +67,7 @@ async function* textBatches<Spec extends ReaderSpec>(
   const text = await (parsing.open ?? plainInputOf)(input, spec);
   const { form, isDocument = false } = text;
   const context = { path, decoding: rulesOf(spec, form), recordBytesMax, warn };
-  const records = parsing.records(spec, session);
+  const records = parsing.records(spec, session, input);
   const first = await showBeginning(text, records, context);
   const isWithin = file.range.start > first;
   const start = isWithin ? firstByteOf(file.range, form) : first;
@@ -88,7 +88,7 @@ async function* textBatches<Spec extends ReaderSpec>(
     if (isWithin) await blocks.skipLine();
     for (let block = await blocks.next(); block !== undefined; block = await blocks.next()) {
       stream?.passed(block.offset);
-      const preparing = records.prepare?.(block, path);
+      const preparing = records.prepare?.(block, path, form);
       if (preparing !== undefined) await preparing;
       const blockContext = { inputBytes: file.takeBytesRead(), ...context };
       const parse = (lines: LineBlock): RecordBatch => records.batch(lines, blockContext);

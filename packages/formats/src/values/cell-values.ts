@@ -38,8 +38,6 @@ export interface CellOptions {
    * ambiguous in them.
    */
   readonly unsettled?: readonly FieldSpec[];
-  /** If present, an ambiguous number is read with a decimal point and reported here, instead of being refused. */
-  readonly warnOfPoint?: (text: string) => void;
   /** Texts that mean a missing value, in addition to the empty cell. */
   readonly nulls?: readonly string[];
   /** The sign or code around amounts of money. */
@@ -60,8 +58,9 @@ const nanText = /^[+-]?nan$/i;
  * decimals instead.
  */
 const groupedText = /^([+-]?[1-9]\d{0,2})((?:([.,'\u2019 \u00a0\u2009\u202f])\d{3})(?:\3\d{3})*)(?!\d)(.*)$/;
-/** Matches the texts that programs commonly write for a missing value. */
-export const nullText: RegExp = /^(?:#?n\/?a|null|nil|none|nan|nat|\\n|-+|\?|0000-00-00(?: 00:00:00)?)$/i;
+/** Matches the texts that programs commonly write for a missing value, and the errors of spreadsheets. */
+export const nullText: RegExp =
+  /^(?:#(?:div\/0!|name\?|(?:null|num|ref|value|spill|calc)!)|#?n\/?a|null|nil|none|nan|nat|\\n|-+|\?|0000-00-00(?: 00:00:00)?)$/i;
 
 /** Parses a cell's text as the field's type. @throws the `RECORD_MALFORMED` error that `problem` creates */
 export function cellValue(
@@ -84,20 +83,26 @@ export function cellValue(
     throw problem(`${shown(text, field)}, not ${typeNamed(field)}${fix}`);
   }
   const isNumber = field.type !== "string" && field.type !== "boolean";
-  const content = isNumber && options.currency !== undefined ? amountOf(trimmed, options.currency) : trimmed;
+  const isPercent = field.type === "number" && trimmed.endsWith("%");
+  const amount = isPercent ? trimmed.slice(0, -1).trimEnd() : trimmed;
+  const content = isNumber && options.currency !== undefined ? amountOf(amount, options.currency) : amount;
   const hasOwnPoint = isNumber && hasUnexpectedPoint(content, field, options);
-  if ((hasOwnPoint || (isNumber && options.isDecimalOpen === true)) && isOpenNumber(content)) {
-    if (options.warnOfPoint === undefined) throw problem(`the field "${field.name}": ${openNumber(text)}`);
-    options.warnOfPoint(text);
-  }
+  if ((hasOwnPoint || (isNumber && options.isDecimalOpen === true)) && isOpenNumber(content))
+    throw problem(`the field "${field.name}": ${openNumber(text)}`);
   const value = typedValue(content, field, hasOwnPoint ? { longNumbers: options.longNumbers } : options);
-  if (value !== undefined) return value;
+  if (value !== undefined) return isPercent ? hundredthOf(value as number) : value;
   if (field.type === "number" && !isWrittenAsDouble(plainNumber(content, options.decimal))) {
     throw problem(
       `${shown(text, field)}, which a number cannot hold: declare it as "bigint" or "string", or use csv({ longNumbers: "round" })`,
     );
   }
   throw problem(`${shown(text, field)}, not ${typeNamed(field)}${advice(content, field, options)}`);
+}
+
+/** Moves the point, because 1.1 / 100 is not 0.011. */
+function hundredthOf(value: number): number {
+  const [digits, exponent] = value.toExponential().split("e");
+  return exponent === undefined ? value : Number(`${digits}e${Number(exponent) - 2}`);
 }
 
 /** Like `cellValue`, for a type that the user has declared. A boolean may then be `1` or `0`, which would contradict a guess. */

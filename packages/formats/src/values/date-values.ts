@@ -58,7 +58,7 @@ function momentIn(text: string, field: FieldSpec): Moment | undefined {
     warnJob({
       code: "DATE_AMBIGUOUS",
       topic: `order of dates in ${field.name}`,
-      text: `the field "${field.name}" has ${text}, which does not match dateFormat ${JSON.stringify(field.dateFormat)}, and is read as ISO 8601, with the month before the day`,
+      text: `the field "${field.name}" has ${text}, which does not match dateFormat ${JSON.stringify(field.dateFormat)}, so its day may be before or after its month; give each field its own pattern, with an object as dateFormat`,
     });
   return iso;
 }

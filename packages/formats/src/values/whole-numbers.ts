@@ -62,7 +62,7 @@ export function warnIfRounded(text: string, field: { readonly name: string }): v
   warnJob({
     code: "PRECISION_LOST",
     topic: `rounded integers of ${field.name}`,
-    text: `the field "${field.name}" has ${text}, which a number holds only as ${BigInt(Number(text))}; if it is an id, declare it as "bigint", or it will miss its matches in joins`,
+    text: `the field "${field.name}" has ${text}, which a number holds only as ${BigInt(Number(text))}; if it is an id, declare it as "bigint"; if it may be rounded, use the option longNumbers: "round"`,
   });
 }
 

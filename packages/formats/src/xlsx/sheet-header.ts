@@ -1,7 +1,7 @@
 /** Finds the header of a sheet by the rules of CSV. */
 import type { XlsxSpec } from "@fanfold/job";
 import { ColumnNames } from "../columns/column-names.js";
-import { findHeader, firstRowOf } from "../columns/table-header.js";
+import { findHeader, firstRowOf, hasNameAboveNumbers } from "../columns/table-header.js";
 import { isFilled, type SheetRow, textOfCell } from "./sheet-rows.js";
 
 export interface SheetHeader {
@@ -48,7 +48,7 @@ export function sheetHeader(rows: readonly SheetRow[], { header, skip }: XlsxSpe
       other === undefined &&
       firstRowOf(texts) !== "header" && { unnamed: texts[0]!.map((_, n) => unnamedColumn(left + n)) }),
     ...(other !== undefined && {
-      warning: `row ${number} is read as the header; if that is row ${other}, use xlsx({ skip: ${other - 1} })`,
+      warning: `the header may be row ${other} or row ${number}; use xlsx({ skip: ${other - 1} }) or xlsx({ skip: ${number - 1} })`,
     }),
   };
 }
@@ -82,7 +82,11 @@ function headerAmong(
   // A remark beside a list fills its row too, but the rows below it are as narrow as those above.
   const below = counts.slice(full + 1);
   if (below.filter((count) => count * 2 > most).length * 2 < below.length) return { index, rival };
-  return isBelowTitles(full)
+  // A few captions may stand above groups of names, in merged cells.
+  const isCaptions = (row: readonly string[], at: number): boolean =>
+    counts[at]! * 3 <= counts[full]! && row.every((cell, n) => cell === "" || texts[full]![n] !== "");
+  const hasCaptions = texts.slice(0, full).every(isCaptions) && hasNameAboveNumbers(texts.slice(full));
+  return isBelowTitles(full) || hasCaptions
     ? { index: full, rival: full > titlesMax ? 0 : undefined }
     : { index, rival: full };
 }

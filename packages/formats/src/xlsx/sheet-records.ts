@@ -8,7 +8,9 @@ import {
   isDateObject,
   isDayObject,
   isExactTime,
+  marksOf,
   type Warn,
+  withPrefix,
 } from "@fanfold/job";
 import { absentToWarnOf, seenColumns } from "../columns/optional-columns.js";
 import type { ReaderOf } from "../format.js";
@@ -28,12 +30,10 @@ export interface SheetContext {
   readonly reads: readonly string[] | undefined;
 }
 
-const errorText = /^#(?:N\/A|[A-Z][A-Z/0_]*[!?])$/;
-
 /** Whether a text among numbers, dates or booleans is a missing value. */
 export function isMissingCell(text: string): boolean {
   const trimmed = text.trim();
-  return trimmed === "" || nullText.test(trimmed) || errorText.test(trimmed);
+  return trimmed === "" || nullText.test(trimmed) || /^#[A-Z][A-Z/0_]*[!?]$/.test(trimmed);
 }
 
 /** Whether a text is a number that loses nothing as one, unlike `007`. */
@@ -65,12 +65,15 @@ export class SheetRecords {
     this.#empty = Object.fromEntries(this.#names.map((name) => [name, undefined]));
     const fields = places.length === 0 ? [] : (spec.fields ?? []);
     const absent = fields.filter((_, n) => this.#places[n]! < 0);
-    const missed = absentToWarnOf(context.warn, seenColumns(fields, columns.names, absent));
+    const missed = absentToWarnOf(
+      withPrefix(`${context.title}: `, context.warn),
+      seenColumns(fields, columns.names, absent),
+    );
     for (const { name, isOptional } of absent) {
       const message = `${context.title} has no column ${JSON.stringify(name)}; its columns are ${columns}`;
       if (!isOptional)
         throw new FanfoldError("RECORD_MALFORMED", message, { details: { path: context.path } });
-      if (missed.includes(name) && (spec.guessed === undefined || context.reads?.includes(name) !== false))
+      if (missed.includes(name))
         context.warn({ code: "COLUMN_MISSING", topic: `column ${name}`, text: message });
     }
   }
@@ -82,36 +85,41 @@ export class SheetRecords {
     for (let n = 0; n < this.#names.length; n += 1) {
       const place = this.#places[n]!;
       record[this.#names[n]!] =
-        fields === undefined ? this.#undeclaredAt(row, place) : this.#valueAt(row, place, fields[n]!);
+        fields === undefined
+          ? this.#undeclaredAt(row, place, this.#names[n]!)
+          : this.#valueAt(row, place, fields[n]!);
     }
     if (fields !== undefined && guessed === undefined) return record;
     row.cells.forEach((cell, place) => {
       if (this.#known.has(place) || !isFilled(cell)) return;
       const name = unnamedColumn(place);
-      if (fields === undefined) record[name in record ? `${name}_2` : name] = this.#undeclaredAt(row, place);
-      else
+      if (fields === undefined)
+        record[name in record ? `${name}_2` : name] = this.#undeclaredAt(row, place, name);
+      else if (this.#context.reads === undefined)
         this.#context.warn({
           code: "DATA_LEFT_OUT",
           topic: name,
-          text: `${this.#nameOf(row, place)} has no header, and is left out; to read it, use ${asText(name)}`,
+          text: `${this.#nameOf(row, place)} is in a column without a header; to read it, use ${asText(name)}`,
         });
     });
     return record;
   }
 
-  #cellAt({ cells }: SheetRow, place: number): Cell {
+  #cellAt({ cells }: SheetRow, place: number, name: string): Cell {
     const cell = cells[place];
-    return this.#spec.nulls?.includes(textOfCell(cell).trim()) ? undefined : cell;
+    return this.#spec.nulls && marksOf(this.#spec.nulls, name).includes(textOfCell(cell).trim())
+      ? undefined
+      : cell;
   }
 
-  #undeclaredAt(row: SheetRow, place: number): Cell {
-    const cell = this.#cellAt(row, place);
+  #undeclaredAt(row: SheetRow, place: number, name: string): Cell {
+    const cell = this.#cellAt(row, place, name);
     return isDateObject(cell) && !isDayObject(cell) ? timeOfCell(cell, this.#spec.timeZone) : cell;
   }
 
   #valueAt(row: SheetRow, place: number, field: FieldSpec): unknown {
     const { name, type, isOptional } = field;
-    const cell = this.#cellAt(row, place);
+    const cell = this.#cellAt(row, place, name);
     if (cell === undefined ? isOptional : typeof cell === type) return cell;
     if (type === "int32" && typeof cell === "number" && cell === (cell | 0)) return cell | 0;
     const isGuessed = this.#spec.guessed?.sampled?.some((each) => each.name === name) === true;
@@ -135,12 +143,6 @@ export class SheetRecords {
     const shown = (): string => `the field "${name}" is ${quotedStart(text)}, not ${typeNamed(field)}`;
     if (isMissingCell(text)) {
       if (!isOptional) throw problem(`${shown()}; if values may be missing, declare it as "${type}?"`);
-      if (errorText.test(text))
-        this.#context.warn({
-          code: "NULL_AMBIGUOUS",
-          topic: "error cells",
-          text: `${this.#nameOf(row, place)} has the error ${text}, which is read as a missing "${name}"; to confirm that, use xlsx({ nulls: ${JSON.stringify([...(this.#spec.nulls ?? []), text])} })`,
-        });
       return undefined;
     }
     const misfit = (): FanfoldError => problem(`${shown()}; to read the column as text, use ${asText(name)}`);
@@ -164,7 +166,7 @@ export class SheetRecords {
     this.#context.warn({
       code: "TYPES_MIXED",
       topic: `late ${name}`,
-      text: `the field ${JSON.stringify(name)} is empty in the first workbooks, so ${text} in ${this.#nameOf(row, place)} is read as text; to convert it, use xlsx({ fields: { ${JSON.stringify(name)}: "${type}?" } })`,
+      text: `the field ${JSON.stringify(name)} has ${text} in ${this.#nameOf(row, place)}, but is empty in the workbooks that decide its type; to convert it, use xlsx({ fields: { ${JSON.stringify(name)}: "${type}?" } }); to read it as text, use ${asText(name)}`,
     });
   }
 

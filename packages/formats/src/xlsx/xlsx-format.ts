@@ -1,13 +1,13 @@
 /** The reader and the writer of `xlsx()`. */
 
-import { FanfoldError, type Warn, type XlsxSpec } from "@fanfold/job";
+import { FanfoldError, type Warn, withPrefix, type XlsxSpec } from "@fanfold/job";
 import type { RecordBatch } from "@fanfold/records";
 import { inputName } from "@fanfold/stores";
 import { ColumnNames } from "../columns/column-names.js";
 import type { FileLook, FormatReader, FormatWriter, ReadContext, ReaderOf, WriterOf } from "../format.js";
 import type { OpenInput } from "../open-input.js";
 import { isMalformed } from "../text/malformed.js";
-import { totalsAmong } from "../text/totals-row.js";
+import { isSameRow, mayEndInTotals, totalsOf } from "../text/totals-row.js";
 import { type SheetHeader, sheetHeader } from "./sheet-header.js";
 import { SheetRecords } from "./sheet-records.js";
 import { hasData, type SheetRow, sheetRows, textOfCell } from "./sheet-rows.js";
@@ -37,29 +37,48 @@ async function* read(
     warn({
       code: "NULL_AMBIGUOUS",
       topic: "formulas",
-      text: `the formula in cell ${cell} of ${title} has no saved result, and is read as missing; to calculate it, save the workbook in Excel or LibreOffice`,
+      text: `the formula in cell ${cell} of ${title} has no saved result; to calculate it, save the workbook in Excel or LibreOffice`,
     });
   let table: SheetRecords | undefined;
-  let last: readonly SheetRow[] = [];
+  /** The last rows so far, which wait because they may hold totals. */
+  let held: readonly SheetRow[] = [];
+  let [start, isWhole] = [0, true];
+  const batchOf = (rows: readonly SheetRow[]): RecordBatch => ({
+    path,
+    inputBytes: input.file.takeBytesRead(),
+    ...recordsOf(rows, table!, session.skipsMalformed),
+  });
   for await (let rows of tableRows(sheetRows(book, sheet, onUnsaved), spec)) {
     if (table === undefined) {
       const header = startOf(rows, spec);
       table = new SheetRecords(spec, header, { path, title, warn, reads: session.reads });
       if (spec.guessed !== undefined) await checkOtherSheets(book, sheet, spec, header, warn);
       rows = rows.slice(header.start);
+      start = rows[0]?.number ?? 0;
       const warning =
         header.unnamed === undefined
           ? header.warning
-          : `the header seems to be data; if so, use xlsx({ header: ${JSON.stringify(header.unnamed)} })`;
+          : `the header seems to be data; if so, use xlsx({ header: ${JSON.stringify(header.unnamed)} }), and otherwise xlsx({ header: true })`;
       // Declared fields confirm the header.
       if (warning !== undefined && (spec.fields === undefined || spec.guessed !== undefined))
         warn({ code: "HEADER_AMBIGUOUS", topic: "header", text: `in ${title}, ${warning}` });
     }
-    yield { path, inputBytes: input.file.takeBytesRead(), ...recordsOf(rows, table, session.skipsMalformed) };
-    last = [...last, ...rows.slice(-2)].slice(-2);
+    const all = held.concat(rows);
+    held = all.slice(-firstRowsMax);
+    isWhole &&= held.length === all.length;
+    yield batchOf(all.slice(0, -firstRowsMax));
   }
-  const totals = totalsAmong(last.map(({ cells }) => Array.from(cells, textOfCell).join()));
-  if (totals !== undefined) warn({ code: "ROW_NOT_DATA", topic: "totals", text: `in ${title}, ${totals}` });
+  const width = Math.max(...held.map(({ cells }) => cells.length));
+  const textsOf = ({ cells }: SheetRow): string[] =>
+    Array.from({ length: width }, (_, n) => textOfCell(cells[n]));
+  const again = async function* (): AsyncGenerator<string[][]> {
+    for await (const rows of sheetRows(book, sheet))
+      yield rows.filter(({ number }) => number >= start).map(textsOf);
+  };
+  const end = { rows: held.map(textsOf), all: isWhole ? "whole" : again } as const;
+  const mayHaveTotals = spec.totals !== "keep" && mayEndInTotals(end);
+  const totals = mayHaveTotals ? await totalsOf(end, spec, withPrefix(`in ${title}, `, warn)) : [];
+  yield batchOf(held.filter((_, n) => !totals.some((row) => isSameRow(row, end.rows[n]!))));
 }
 
 function recordsOf(
@@ -95,7 +114,7 @@ async function look(spec: XlsxSpec, input: OpenInput): Promise<FileLook> {
 }
 
 /** `rows` counts the rows below the header, up to about `firstRowsMax`. */
-type SheetStart = SheetHeader & { readonly rows: number };
+type SheetStart = SheetHeader & { readonly rows: number; readonly isProse: boolean };
 
 async function headerOf(book: Workbook, sheet: Sheet, spec: XlsxSpec): Promise<SheetStart> {
   let first: readonly SheetRow[] = [];
@@ -105,11 +124,12 @@ async function headerOf(book: Workbook, sheet: Sheet, spec: XlsxSpec): Promise<S
 
 function startOf(first: readonly SheetRow[], spec: XlsxSpec): SheetStart {
   const header = sheetHeader(first.slice(0, firstRowsMax), spec);
-  return { ...header, rows: Math.min(first.length, firstRowsMax) - header.start };
+  const isProse = first.every(({ cells }) => cells.every((cell) => typeof cell === "string"));
+  return { ...header, isProse, rows: Math.min(first.length, firstRowsMax) - header.start };
 }
 
-/** A cover or a summary has a few rows, and the sheet with the data has many times more. */
-const cover = { rowsMax: 10, factor: 5 };
+/** A cover or a summary has a few rows, and the sheet with the data has many times more. Notes may be longer, but are narrow, and only text. */
+const cover = { rowsMax: 10, factor: 5, columnsMax: 2 };
 
 /** Whether another sheet may continue the one that is read, or be the table that is meant. */
 function mayBeData(own: SheetStart, other: SheetStart): boolean {
@@ -119,6 +139,10 @@ function mayBeData(own: SheetStart, other: SheetStart): boolean {
   return (
     shared === names.length ||
     (isAsWide && (2 * shared >= names.length || other.unnamed !== undefined)) ||
+    (names.length <= cover.columnsMax &&
+      other.columns.names.length > cover.columnsMax &&
+      other.rows > own.rows &&
+      own.isProse) ||
     (own.rows <= cover.rowsMax && other.rows > cover.factor * Math.max(1, own.rows))
   );
 }
@@ -156,7 +180,7 @@ async function checkOtherSheets(
   warn({
     code: "DATA_LEFT_OUT",
     topic: `sheets ${sheet.name} ${likely.name}`,
-    text: `only the sheet ${JSON.stringify(sheet.name)} is read, and there is also data in ${names} of ${path}. To choose a sheet, use xlsx({ sheet: ${JSON.stringify(likely.name)} })`,
+    text: `${path} has data in the sheet ${JSON.stringify(sheet.name)} and in ${names}, but a reader reads only one; choose it with xlsx({ sheet: ${JSON.stringify(likely.name)} }) or xlsx({ sheet: ${JSON.stringify(sheet.name)} })`,
   });
 }
 

@@ -2,6 +2,14 @@
 import type { DateColumns } from "./date-format.js";
 import type { FieldSpec } from "./schema.js";
 
+/** The texts that mean a missing value: in all fields, or by field. */
+export type NullMarks = readonly string[] | Readonly<Record<string, readonly string[]>>;
+
+export function marksOf(nulls: NullMarks = [], field: string): readonly string[] {
+  if (Array.isArray(nulls)) return nulls;
+  return Object.hasOwn(nulls, field) ? (nulls as Record<string, readonly string[]>)[field]! : [];
+}
+
 export interface CsvReaderSpec {
   readonly kind: "csv";
   readonly delimiter?: string;
@@ -20,6 +28,7 @@ export interface CsvReaderSpec {
   readonly unquotedEscapes?: boolean;
   readonly emptyRows?: "skip" | "keep";
   readonly repeatedHeaders?: "skip" | "keep";
+  readonly totals?: "drop" | "keep";
   /** Whether an ambiguous header or delimiter, or a short row, is an error instead of a warning. */
   readonly strict?: boolean;
   readonly currency?: string;
@@ -33,7 +42,7 @@ export interface CsvReaderSpec {
   readonly fields?: readonly FieldSpec[];
   readonly decimal?: "." | ",";
   /** Strings that mean a missing value, in addition to the empty string. */
-  readonly nulls?: readonly string[];
+  readonly nulls?: NullMarks;
 }
 
 export interface CsvWriterSpec {

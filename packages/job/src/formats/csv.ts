@@ -1,6 +1,6 @@
 import { checkOptions, type OptionNames } from "../errors/option-names.js";
 import { type CompressionOption, compressionPart } from "./compression.js";
-import type { CsvReaderSpec, CsvWriterSpec } from "./csv-spec.js";
+import type { CsvReaderSpec, CsvWriterSpec, NullMarks } from "./csv-spec.js";
 import { type DateColumns, type DateOptions, datedFields } from "./date-format.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
 import type { Reader, TextDecoding, Writer } from "./format.js";
@@ -40,8 +40,8 @@ export interface CsvOptions extends TextOptions, DateOptions, CompressionOption 
    */
   readonly escape?: '"' | "\\";
   /**
-   * Reading: whether cells that are missing at the end of a row are empty, rather than an error. By default they are, with
-   * a warning unless the file begins with many such rows.
+   * Reading: whether cells that are missing at the end of a row are empty, rather than an error. By default they are if
+   * the file begins with many such rows. Otherwise such a row stops the run.
    */
   readonly fill?: boolean;
   /**
@@ -52,8 +52,7 @@ export interface CsvOptions extends TextOptions, DateOptions, CompressionOption 
   /** Reading: whether `\,` in a cell without quotes is a comma, and `\\` a backslash. Default `false`. */
   readonly unquotedEscapes?: boolean;
   /**
-   * Reading: whether a row that contains only delimiters is skipped (the default) or read as a record. A row with a single delimiter
-   * is always a record.
+   * Reading: whether a row that contains only delimiters is skipped (the default) or read as a record.
    */
   readonly emptyRows?: "skip" | "keep";
   /**
@@ -61,6 +60,11 @@ export interface CsvOptions extends TextOptions, DateOptions, CompressionOption 
    * `header` supplies the names.
    */
   readonly repeatedHeaders?: "skip" | "keep";
+  /**
+   * Reading: whether a last row that looks like totals is left out or read. By default, it is left out if it holds the sums of three or
+   * more rows, and its label is blank or says so. With only one of these signs, the run stops.
+   */
+  readonly totals?: "drop" | "keep";
   /**
    * Reading declared numbers: the sign or code around amounts, such as `$` or `EUR`, or `""` for none. `(7.25)`, `7.25-` and `−7.25` are
    * then negative numbers. It needs `decimal`.
@@ -74,8 +78,8 @@ export interface CsvOptions extends TextOptions, DateOptions, CompressionOption 
    * apostrophes, and the other one of `.` and `,`.
    */
   readonly decimal?: "." | ",";
-  /** Reading declared fields: strings that stand for a missing value, such as `NA` or `NULL`, as an empty cell does. */
-  readonly nulls?: readonly string[];
+  /** Reading declared fields: strings that stand for a missing value, such as `NA` or `NULL`, as an empty cell does. An object lists them by field. */
+  readonly nulls?: NullMarks;
   /**
    * Reading: whether quoted fields may hold line breaks, default `true`. If `false`, large files are split without
    * scanning for quotes, which saves reading them twice; a line break in a field is an error.
@@ -106,6 +110,7 @@ export const csvOptions: OptionNames<CsvOptions & FieldOptions<FlatFields>> = {
   unquotedEscapes: [],
   emptyRows: [],
   repeatedHeaders: [],
+  totals: [],
   currency: [],
   longNumbers: [],
   decimal: ["decimalSeparator"],
@@ -161,8 +166,8 @@ function readerOf(
   fields: readonly FieldSpec[] | undefined,
 ): CsvReaderSpec & TextDecoding {
   const { header, delimiter, skip, comment, fill, decimal, nulls, multiline } = options;
-  const { strict, unquotedEscapes, emptyRows, repeatedHeaders, currency, longNumbers } = options;
-  const rows = { skip, comment, fill, strict, emptyRows, repeatedHeaders };
+  const { strict, unquotedEscapes, emptyRows, repeatedHeaders, totals, currency, longNumbers } = options;
+  const rows = { skip, comment, fill, strict, emptyRows, repeatedHeaders, totals };
   const cells = { decimal, nulls, currency, longNumbers, unquotedEscapes, ...quotingOf(options) };
   const told = { delimiter, ...rows, ...cells, fields };
   const isMultiline = multiline ?? true;
@@ -193,8 +198,23 @@ function withoutUndefined<T extends object>(values: T): Defined<T> {
   return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined)) as Defined<T>;
 }
 
+/** Returns the rules for the options that `csv()` and `xlsx()` share. */
+export function rowRules({
+  nulls = [],
+  totals = "drop",
+}: Pick<CsvOptions, "nulls" | "totals">): readonly (readonly [isRight: boolean, rule: string])[] {
+  const lists = typeof nulls !== "object" || Array.isArray(nulls) ? [nulls] : Object.values(nulls ?? [null]);
+  return [
+    [
+      lists.every((list) => Array.isArray(list) && list.every((text) => typeof text === "string")),
+      "nulls must be an array of strings, or an object with such an array for each field",
+    ],
+    [totals === "drop" || totals === "keep", 'totals must be "drop" or "keep"'],
+  ];
+}
+
 function checkValues(options: CsvOptions): void {
-  const { delimiter = ",", quote = '"', skip = 0, comment = "#", decimal = ".", nulls = [] } = options;
+  const { delimiter = ",", quote = '"', skip = 0, comment = "#", decimal = "." } = options;
   const { multiline = true, fill = true, spreadsheet = false, escape: escaping = '"' } = options;
   const rules: readonly (readonly [isRight: boolean, rule: string])[] = [
     [
@@ -211,10 +231,7 @@ function checkValues(options: CsvOptions): void {
     [/^[^\r\n]+$/.test(comment), 'comment must be the prefix of comment lines, such as "#"'],
     [escaping === '"' || escaping === "\\", 'escape must be "\\"" or "\\\\"'],
     [decimal === "." || decimal === ",", 'decimal must be "." or ","'],
-    [
-      Array.isArray(nulls) && nulls.every((text) => typeof text === "string"),
-      "nulls must be an array of strings",
-    ],
+    ...rowRules(options),
     [typeof multiline === "boolean", "multiline must be true or false"],
     [typeof fill === "boolean", "fill must be true or false"],
     [typeof spreadsheet === "boolean", "spreadsheet must be true or false"],

@@ -6,7 +6,7 @@
 import { FanfoldError } from "../errors/fanfold-error.js";
 import type { Warn } from "../warning-list.js";
 import type { CompressionOption } from "./compression.js";
-import type { CsvReaderSpec, CsvWriterSpec } from "./csv-spec.js";
+import type { CsvReaderSpec, CsvWriterSpec, NullMarks } from "./csv-spec.js";
 import type { DateColumns } from "./date-format.js";
 import type { MessageFormat } from "./messages.js";
 import type { ColumnSpec, FieldSpec } from "./schema.js";
@@ -161,7 +161,8 @@ export interface XlsxSpec {
   readonly sheet?: string | number;
   readonly header?: true | readonly string[];
   readonly skip?: number;
-  readonly nulls?: readonly string[];
+  readonly nulls?: NullMarks;
+  readonly totals?: "drop" | "keep";
   readonly maxBytes?: number;
   readonly fields?: readonly FieldSpec[];
   /** The zone of the times in cells. Default: UTC. */
@@ -317,6 +318,10 @@ export interface GuessedSpec {
   readonly sampled?: readonly ColumnSpec[];
   /** The fields that have no value in the sample. */
   readonly empty?: readonly string[];
+  /** The fields whose cells are percentages. */
+  readonly percents?: readonly string[];
+  /** Set if the files have different columns: for each header, the fields that it lacks. */
+  readonly lacks?: readonly (readonly string[])[];
   /** The sheets that are read of the sampled workbooks, unless the user has chosen one. */
   readonly sheets?: readonly string[];
   /** Set if the rows go to the program, so that no writer changes them. */

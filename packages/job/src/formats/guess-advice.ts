@@ -23,6 +23,7 @@ export function withGuessCalls(message: string, given: GuessOptions = {}): strin
 
 function merged(name: string, given: unknown, advised: unknown): unknown {
   if (typeof given !== "object" || typeof advised !== "object") return advised;
+  if (Array.isArray(given) !== Array.isArray(advised)) return advised;
   if (!Array.isArray(advised)) return { ...given, ...advised };
   return name === "nulls" && advised.length > 0
     ? [...new Set([...(given as string[]), ...advised])]

@@ -11,7 +11,7 @@ export interface InFoldersOptions<N extends string> {
   readonly only?: Readonly<Partial<Record<N, readonly (FolderValue | bigint | Date | TemporalTime)[]>>>;
   /**
    * Reading: partition values that mean null, in addition to Hive's default partition name. By default, `NULL` (which
-   * DuckDB writes) means null in columns that are not declared as text.
+   * DuckDB writes) means null, except in a column that is declared as `"string"`, and in text columns of files named `part-…`.
    */
   readonly nulls?: readonly string[];
 }

@@ -1,4 +1,6 @@
 import { checkOptions, type OptionNames } from "../errors/option-names.js";
+import { rowRules } from "./csv.js";
+import type { NullMarks } from "./csv-spec.js";
 import { type DateOptions, datedFields } from "./date-format.js";
 import type { Reader, Writer, XlsxSpec, XlsxWriterSpec } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
@@ -15,8 +17,10 @@ export interface XlsxOptions extends DateOptions {
    * default, a title above the header is found and skipped.
    */
   readonly skip?: number;
-  /** Texts that stand for a missing value, as an empty cell does. */
-  readonly nulls?: readonly string[];
+  /** Texts that stand for a missing value, as an empty cell does. An object lists them by field. */
+  readonly nulls?: NullMarks;
+  /** Whether a last row that looks like totals is left out or read. The default is that of `csv()`. */
+  readonly totals?: "drop" | "keep";
   /** A sheet that unpacks to more bytes is refused. The workbook's texts are held in memory, and may have a quarter of this. Default 1 GiB. */
   readonly maxBytes?: number;
 }
@@ -26,6 +30,7 @@ export const xlsxOptions: OptionNames<XlsxOptions & FieldOptions<FlatFields>> = 
   header: [],
   skip: ["skipRows"],
   nulls: ["na", "naValues", "nullValues"],
+  totals: [],
   maxBytes: ["maxSize"],
   fields: [],
   dateFormat: [],
@@ -58,10 +63,10 @@ export function xlsx(
   options: XlsxOptions & Partial<FieldOptions<FlatFields>> = {},
 ): Reader<unknown> & Writer {
   checkValues(options);
-  const { sheet, header, skip, nulls, maxBytes, timeZone } = options;
+  const { sheet, header, skip, nulls, totals, maxBytes, timeZone } = options;
   const declared = options.fields === undefined ? undefined : fieldSpecs("xlsx", options.fields);
   const { fields, dates } = datedFields("xlsx", declared, options);
-  const told = Object.entries({ sheet, header, skip, nulls, maxBytes, timeZone, fields });
+  const told = Object.entries({ sheet, header, skip, nulls, totals, maxBytes, timeZone, fields });
   const reader: XlsxSpec = {
     kind: "xlsx",
     ...Object.fromEntries(told.filter(([, value]) => value !== undefined)),
@@ -76,7 +81,7 @@ export function xlsx(
   return { reader, writer };
 }
 
-function checkValues({ sheet = 1, header = true, skip = 0, nulls = [], maxBytes = 1 }: XlsxOptions): void {
+function checkValues({ sheet = 1, header = true, skip = 0, maxBytes = 1, ...others }: XlsxOptions): void {
   const isFrom = (least: number, value: number): boolean => Number.isSafeInteger(value) && value >= least;
   const areTexts = (value: unknown): boolean =>
     Array.isArray(value) && value.every((text) => typeof text === "string");
@@ -84,7 +89,7 @@ function checkValues({ sheet = 1, header = true, skip = 0, nulls = [], maxBytes 
     [typeof sheet === "string" || isFrom(1, sheet), "sheet must be a name, or a position counted from 1"],
     [header === true || areTexts(header), "header must be an array of the columns' names, or true"],
     [isFrom(0, skip), "skip must be a number of rows"],
-    [areTexts(nulls), "nulls must be an array of strings"],
+    ...rowRules(others),
     [isFrom(1, maxBytes), "maxBytes must be a whole number above 0"],
   ];
   const broken = rules.find(([isRight]) => !isRight);

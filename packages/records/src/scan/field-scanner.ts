@@ -87,9 +87,9 @@ export interface CellLayout {
   readonly watches?: (() => readonly (CellWatch | undefined)[]) | undefined;
 }
 
-/** `codes` are numbers such as `007`. */
-export type CellWatch = "codes" | "empty" | "values";
-const watchNumbers: readonly (CellWatch | undefined)[] = [undefined, "codes", "empty", "values"];
+/** `codes` are numbers such as `007`. With `unmarked`, none are left, but `nulls` does not apply to the field. */
+export type CellWatch = "codes" | "values" | "unmarked";
+const watchNumbers: readonly (CellWatch | undefined)[] = [undefined, "codes", "values", "unmarked"];
 
 const usualCells: CellLayout = {
   decimal: ".",

@@ -23,7 +23,7 @@ export function escapeNotes({ delimiter, options, sample, headers }: CsvTable): 
   return [
     warning(
       isExport ? "FORMAT_AMBIGUOUS" : "READ_AS_TEXT",
-      `backslashes are read as they are, as in ${quotedStart(cells[0]!)}, but may be the escapes of mysql --batch or COPY; to decode them, use splitFields({ fields: [${fields}], escapes: true }), which reads a header as a row`,
+      `backslashes, as in ${quotedStart(cells[0]!)}, may be the escapes of mysql --batch or COPY; to decode them, use splitFields({ fields: [${fields}], escapes: true }), which reads a header as a row`,
     ),
   ];
 }

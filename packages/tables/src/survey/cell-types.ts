@@ -1,6 +1,5 @@
 /** Guesses the type of a column from its texts, with the rules by which readers will convert them. */
 import { type DateOrder, dateTypeOf, givenDateTypeOf } from "./date-types.js";
-import { asText, noted, warning } from "./notes.js";
 import { type NumberStyle, numberTypeOf } from "./number-types.js";
 import { type FieldGuess, noValueNote, type TypeGuess } from "./survey.js";
 
@@ -19,17 +18,14 @@ export function typeOfTexts(
   const given = givenDateTypeOf(texts, style, name);
   if (given !== undefined) return given;
   if (texts.length === 0) return { type: "string", note: noValueNote };
-  return booleanTypeOf(texts, name) ?? asNumber() ?? dateTypeOf(texts, style, name) ?? { type: "string" };
+  return booleanTypeOf(texts) ?? asNumber() ?? dateTypeOf(texts, style, name) ?? { type: "string" };
 }
 
-/** Single letters count only if both occur. PostgreSQL writes them in lower case; others may be codes. */
-function booleanTypeOf(texts: readonly string[], name?: string): TypeGuess | undefined {
+/** Single letters count only as PostgreSQL writes them, and if both occur. `T` and `F` may be codes. */
+function booleanTypeOf(texts: readonly string[]): TypeGuess | undefined {
   if (texts.every((text) => /^(?:true|false)$/i.test(text))) return { type: "boolean" };
   if (texts.some(({ length }) => length > 1)) return undefined;
-  const letters = [...new Set(texts)].sort().join();
-  if (letters === "f,t") return { type: "boolean" };
-  const note = warning("VALUE_CHANGED", `"T" is read as true; if it is a code, ${asText(name)}`);
-  return letters === "F,T" ? { type: "boolean", ...noted(note) } : undefined;
+  return [...new Set(texts)].sort().join() === "f,t" ? { type: "boolean" } : undefined;
 }
 
 /** Returns a column's field declaration, with `?` after the type if values may be missing. */

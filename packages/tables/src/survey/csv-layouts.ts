@@ -100,13 +100,13 @@ export class CsvLayouts {
       this.#starts.every((at) => this.#text[at] === '"') &&
       rows.slice(1).every((row) => row.length === width) &&
       new Set(rows.map(([cell]) => cell)).size === rows.length;
-    const [options, other] = hasRowNames ? [first, last] : [last, first];
-    const [name, place] = hasRowNames ? [first.header[0], "last"] : [last.header.at(-1), "first"];
-    const note = warning(
-      "ROW_INCOMPLETE",
-      `rows have more cells than the header has names, so there is a column "${name}"; if the unnamed column is the ${place}, use ${guessCall(other)}`,
-    );
-    return { options, notes: [note] };
+    const note = hasRowNames
+      ? `the first column has the names of the rows, and is called "${first.header[0]}"`
+      : warning(
+          "ROW_INCOMPLETE",
+          `rows have more cells than the header has names; if the unnamed column is the first, use ${guessCall(first)}; if it is the last, use ${guessCall(last)}`,
+        );
+    return { options: hasRowNames ? first : last, notes: [note] };
   }
 
   /** Returns the options that add made-up names to those of a layout, for rows of up to `width` cells. */
@@ -129,7 +129,7 @@ export class CsvLayouts {
     if (this.#isTold || !isOpen || this.#isNamed(0)) return undefined;
     return warning(
       "HEADER_AMBIGUOUS",
-      `the first row is read as the header; if it is data, use ${this.unnamedCall}`,
+      `the first row may be data or the header; use ${this.unnamedCall} or ${guessCall({ skip: 0 })}`,
     );
   }
 
@@ -193,7 +193,7 @@ export class CsvLayouts {
       notes: [
         warning(
           "HEADER_AMBIGUOUS",
-          `line ${skip + 1} seems to be the header; if the first row is, use ${guessCall(other)}`,
+          `the header may be line 1 or line ${skip + 1}; use ${guessCall(other)} or ${guessCall({ skip })}`,
         ),
       ],
     };
@@ -216,7 +216,7 @@ export class CsvLayouts {
     const skip = this.#linesAbove(full);
     const note = warning(
       "HEADER_AMBIGUOUS",
-      `the first row is read as the header; if it is data, use ${this.unnamedCall}; if line ${skip + 1} is the header, use ${guessCall({ skip })}`,
+      `the header may be line ${skip + 1} or line 1, or there is none; without one, use ${this.unnamedCall}; otherwise use ${guessCall({ skip })} or ${guessCall({ skip: 0 })}`,
     );
     return { options: { skip: 0 }, notes: [note] };
   }
@@ -240,7 +240,7 @@ export class CsvLayouts {
     const header = areComments.indexOf(false);
     const note = warning(
       "DATA_LEFT_OUT",
-      `rows that begin with ${comment} are skipped as comments, also below the header; to keep those, use ${guessCall({ skip: this.#linesAbove(header) })}`,
+      `rows that begin with ${comment} stand below the header too, and may be data or comments; use ${guessCall({ skip: this.#linesAbove(header) })} or ${guessCall({ comment })}`,
     );
     return [{ options: { comment }, notes: areComments.includes(true, header) ? [note] : [] }];
   }

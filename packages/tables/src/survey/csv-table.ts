@@ -1,7 +1,8 @@
 /** Reads the sample of a table as texts, in the first layout that fits it. */
 
-import { type ColumnNames, filesToLookInto, lookIntoFile } from "@fanfold/formats";
+import { type ColumnNames, filesToLookInto, lookAtEnd, lookIntoFile } from "@fanfold/formats";
 import {
+  type CsvReaderSpec,
   collectWarnings,
   FanfoldError,
   type GuessOptions,
@@ -48,7 +49,7 @@ export async function csvTableOf(input: CsvInput): Promise<CsvTable & { readonly
   for (const found of table.warnings) {
     const { code, text } = found;
     // With declared fields, the job's reader will not repeat these.
-    if (code !== "HEADER_AMBIGUOUS" && !text.includes("is used as the delimiter")) warnJob(found);
+    if (code !== "HEADER_AMBIGUOUS" && !text.includes("both split all rows evenly")) warnJob(found);
     else if (input.given.header !== true || !text.includes(unnamedAdvice))
       doubts.push(
         warning(
@@ -60,6 +61,11 @@ export async function csvTableOf(input: CsvInput): Promise<CsvTable & { readonly
         ),
       );
   }
+  if (!table.sample.isWhole)
+    for (const file of input.files)
+      await lookAtEnd(readerWith(table.options) as CsvReaderSpec, file, (found) => {
+        if (found.topic === "totals" && found.code === "ROW_NOT_DATA") warnJob(found);
+      });
   const numbered = doubts.length + table.notes.length === 0 ? layouts.numberedHeaderNote() : undefined;
   return { ...table, doubts: numbered === undefined ? doubts : [numbered] };
 }
@@ -94,7 +100,12 @@ async function read(
   const takeWarnings = collectWarnings();
   try {
     const reader = { ...readerWith(options), givesCells: true } as const;
-    const sample = await sampleOf(reader, files);
+    const { following = [], ...first } = await sampleOf(reader, files);
+    // A reader decodes whole blocks, so the rest of the last one must fit the types too.
+    const sample = {
+      ...first,
+      records: first.records.map((rows, file) => rows.concat(following[file] ?? [])),
+    };
     const headers: ColumnNames[] = [];
     for await (const file of filesToLookInto(reader, files))
       headers.push((await lookIntoFile(reader, file)).columns!);
@@ -129,9 +140,7 @@ async function withRightQuotes(
   if (table !== undefined && cells.every((cell) => /^"(?:[^"]|"")*"$/.test(cell))) {
     // Spreadsheets quote the cells that have commas or quotes.
     const text = `quotes around cells are removed; if they belong to the values, use ${guessCall({ quote: false })}`;
-    const note = cells.every((cell) => /[,"]/.test(cell.slice(1, -1)))
-      ? text
-      : warning("FORMAT_AMBIGUOUS", text);
+    const note = cells.every((cell) => /[,"]/.test(cell.slice(1, -1))) ? text : warning("DATA_UNUSUAL", text);
     return { ...table, notes: [...table.notes, note] };
   }
   const { fill: _, ...options } = literal.options;
@@ -140,7 +149,7 @@ async function withRightQuotes(
       ? `to confirm that, use ${guessCall({ quote: false })}`
       : `to remove those that do, use ${guessCall({ quote: '"' })}`;
   const note = warning(
-    "FORMAT_AMBIGUOUS",
+    "DATA_UNUSUAL",
     `quotes are read as ordinary characters, because not all of them enclose a cell; ${other}`,
   );
   return { ...literal, options: { ...input.given, ...options }, notes: [...literal.notes, note] };

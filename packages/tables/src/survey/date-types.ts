@@ -10,6 +10,8 @@ export interface DateOrder {
   readonly isDayFirst?: boolean | undefined;
   /** The column that proves the order, if any. */
   readonly shownBy?: string;
+  /** Whether the texts are all values of their columns. */
+  readonly isWhole?: boolean;
   /** The user's `dateFormat`: a pattern for the columns that fit it, or patterns by column. */
   readonly given?: string | Readonly<Record<string, string>> | undefined;
 }
@@ -61,7 +63,9 @@ export function dateTypeOf(texts: readonly string[], order: DateOrder, name?: st
   // Try no date patterns on texts of digits only, because ids can look like dates without separators.
   const patterns = /\d\D+\d/.test(texts[0]!) ? patternsFitting(...texts) : [];
   if (patterns.length === 0) return undefined;
-  const { isDayFirst = !patterns[0]!.includes("/"), shownBy } = order;
+  const { shownBy } = order;
+  const monthly = shownBy === undefined ? patterns.findIndex((each) => isMonthly(texts, each)) : -1;
+  const isDayFirst = monthly < 0 ? (order.isDayFirst ?? !patterns[0]!.includes("/")) : monthly === 0;
   const [dateFormat, rival] = (isDayFirst ? patterns : patterns.toReversed()) as [string, string?];
   const guess = guessOf(texts, dateFormat, name)!;
   if (guess.type === "string") return guess;
@@ -77,26 +81,39 @@ export function dateTypeOf(texts: readonly string[], order: DateOrder, name?: st
       ...noted(warning("READ_AS_TEXT", `"${unpadded}" may be a version; if it is a date, use ${calls}`)),
     };
   }
+  // No country writes the month first with points.
+  const isOpen = rival !== undefined && shownBy === undefined && monthly < 0 && !/^d\./.test(dateFormat);
   const rivals = [
-    ...(rival !== undefined && shownBy === undefined ? [rival] : []),
+    ...(isOpen ? [rival] : []),
     ...(shortYear.test(dateFormat) ? otherYears(texts, dateFormat) : []),
   ];
   const doubts = rivals.map((other) => {
     const text = texts.find((each) => timeOf(each, other) !== timeOf(each, dateFormat));
-    if (text === undefined)
-      return warning(
-        "DATE_AMBIGUOUS",
-        `"${texts[0]}" is read as ${dateFormat}; for the other order, use ${callWith(other)}`,
-      );
-    return warning(
-      "DATE_AMBIGUOUS",
-      `"${text}" is read as ${dayOf(text, dateFormat)}; if it is ${dayOf(text, other)}, use ${callWith(other)}`,
+    const cause =
+      text === undefined
+        ? `dates such as "${texts[0]}" do not show whether the day or the month comes first`
+        : `"${text}" may be ${dayOf(text, other)} or ${dayOf(text, dateFormat)}`;
+    return (
+      !(text === undefined && order.isWhole) &&
+      warning("DATE_AMBIGUOUS", `${cause}; use ${callWith(other)} or ${callWith(dateFormat)}`)
     );
   });
-  const code = /^\w\.\w\.yy$/.test(dateFormat) && doubts.length > 0 && `if it is a version, ${asText(name)}`;
+  const code =
+    /^\w\.\w\.yy$/.test(dateFormat) && doubts.some(Boolean) && `if it is a version, ${asText(name)}`;
   const proof =
     rival && shownBy && `the ${isDayFirst ? "day" : "month"} comes first, as in ${JSON.stringify(shownBy)}`;
   return { type: guess.type, dateFormat, ...noted(guess, ...doubts, code, proof) };
+}
+
+/** Whether all dates are the first of a month, in several years. In the other order, they would all fall in early January. */
+function isMonthly(texts: readonly string[], pattern: string): boolean {
+  const years = new Set<number>();
+  for (const text of texts) {
+    const date = new Date(timeOf(text, pattern));
+    if (date.getUTCDate() !== 1) return false;
+    years.add(date.getUTCFullYear());
+  }
+  return years.size > 1;
 }
 
 const shortYear = /(?<!y)yy(?!y)/;
@@ -107,8 +124,13 @@ function otherYears(texts: readonly string[], pattern: string): readonly string[
   // Consecutive years stay in one century.
   let first = doubtfulYear;
   while (first > 2000 && years.has(first - 1)) first -= 1;
-  const yearFirst = pattern.replace(/^[dM](\W)[dM]\Wyy/, "yy$1MM$1dd");
-  const mayLead = yearFirst !== pattern && texts.every((text) => Number.isFinite(timeOf(text, yearFirst)));
+  const yearFirst = pattern.replace(/^[dM]([/-])[dM]\Wyy/, "yy$1MM$1dd");
+  // A table has more different days than years.
+  const firsts = new Set(texts.map((text) => Number.parseInt(text, 10)));
+  const mayLead =
+    yearFirst !== pattern &&
+    firsts.size <= years.size &&
+    texts.every((text) => Number.isFinite(timeOf(text, yearFirst)));
   return [
     ...(Math.max(...years) >= doubtfulYear ? [pattern.replace("yy", `yy{${first - 100}}`)] : []),
     ...(mayLead ? [yearFirst] : []),
@@ -149,7 +171,12 @@ function guessOf(
   if (odd !== undefined)
     return {
       type,
-      ...noted(warning("DATE_AMBIGUOUS", `"${odd}" is read as a date; if it is a code, ${asText(name)}`)),
+      ...noted(
+        warning(
+          "DATE_AMBIGUOUS",
+          `"${odd}" may be a code or a date; if it is a code, ${asText(name)}; otherwise declare it as "${type}?"`,
+        ),
+      ),
     };
   const zoned = texts.find((text) => /:\d\d(?:[.,]\d+)? ?[+-](?!00:?(?:00)?$)[\d:]+$|\]$/.test(text));
   return { type, ...noted(zoned && `converted to UTC, without the offset of "${zoned}"`) };

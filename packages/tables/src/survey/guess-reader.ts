@@ -79,7 +79,11 @@ function openReader(survey: Survey, given: GuessOptions): ReaderSpec {
   // The log of a table has all its columns.
   if (narrow.table !== undefined) return narrow;
   const names = fields.map(({ name }) => name);
-  if (survey.sample === undefined || fields.length === 0) return { ...narrow, guessed: { names, given } };
+  const stored = names.filter((name) => !survey.folders?.includes(name));
+  const lacked = (survey.headers ?? []).map((header) => stored.filter((name) => header.indexOf(name) < 0));
+  const lacks = [...new Map(lacked.map((each) => [JSON.stringify(each), each])).values()];
+  const guessed = { names, given, ...(lacks.length > 1 && { lacks }) };
+  if (survey.sample === undefined || fields.length === 0) return { ...narrow, guessed };
   const open = new Set(
     fields.flatMap(({ name, declared }) =>
       declared === undefined && !survey.folders?.includes(name) ? name : [],
@@ -92,13 +96,17 @@ function openReader(survey: Survey, given: GuessOptions): ReaderSpec {
     .map(
       (field): ColumnSpec => ({ ...field, minimum: empty.has(field.name) && !isCsv ? "empty" : "sampled" }),
     );
-  // Any cell is a text, and groupings are faster by a key that cannot be missing.
-  const holdsAll = ({ type }: FieldGuess): boolean =>
-    isCsv && type === "string" && !("nulls" in survey.options);
-  const wide = fields.map((field) => (open.has(field.name) && !holdsAll(field) ? widened(field) : field));
+  const wide = fields.map((field) => (open.has(field.name) ? widened(field) : field));
+  const percents = fields.flatMap(({ name, isPercent }) => (isPercent ? name : []));
   return {
     ...readerOf({ ...survey, fields: wide }),
-    guessed: { names, given, sampled, empty: [...empty], ...(survey.sheets && { sheets: survey.sheets }) },
+    guessed: {
+      ...guessed,
+      sampled,
+      empty: [...empty],
+      ...(percents.length > 0 && { percents }),
+      ...(survey.sheets && { sheets: survey.sheets }),
+    },
   };
 }
 

@@ -12,16 +12,15 @@ import {
   wholeDigits,
 } from "@fanfold/formats";
 import { guessCall } from "@fanfold/job";
-import { asText, type Note, noted, warning } from "./notes.js";
+import { type Note, noted, warning } from "./notes.js";
 import type { TypeGuess } from "./survey.js";
 
 export interface NumberStyle extends Pick<CellOptions, "decimal" | "currency"> {
-  /** Whether the file's delimiter shows that decimal commas are its convention. */
-  readonly expectsCommas?: boolean;
+  readonly delimiter?: string;
   /** Whether the user has chosen the decimal separator. */
   readonly isDecimalGiven?: boolean;
-  /** Whether a column of the table has many numbers that only a decimal point explains. */
-  readonly showsPoints?: boolean;
+  /** The decimal separators that columns of the table prove. */
+  readonly shown?: readonly string[];
 }
 
 interface Cell {
@@ -42,7 +41,7 @@ export function numberTypeOf(
   name?: string,
 ): TypeGuess | undefined {
   if (texts.every((text) => smallInteger.test(text))) return { type: "int32" };
-  if (style.decimal !== "," && texts.every((text) => shortFraction.test(text)) && !mayBeVersions(texts, name))
+  if (style.decimal !== "," && texts.every((text) => shortFraction.test(text)) && !areVersions(texts, name))
     return { type: "number", ...noted(ambiguityNote(texts, style)) };
   const cells: Cell[] = [];
   for (const text of texts) {
@@ -53,11 +52,12 @@ export function numberTypeOf(
   const code = codeGuess(cells, style, name);
   if (code !== undefined) return code;
   const numbers = cells.map(({ plain }) => plain);
-  const doubt = noted(doubtOf(cells, style, name));
+  const doubt = noted(doubtOf(cells, style));
   if (numbers.every((text) => /^[+-]?\d+$/.test(text)))
     return { type: integerTypeOf(numbers.map(Number)), ...doubt };
   const isDouble = (text: string): boolean =>
-    isShort(text) || (isWrittenAsDouble(text) && Number.isFinite(Number(text)));
+    isShort(text) ||
+    (isWrittenAsDouble(text) && Number.isFinite(Number(text)) && !(/\d{16}\./.test(text) && isRounded(text)));
   if (numbers.every(isDouble)) return { type: "number", ...doubt };
   return numbers.every((text) => wholeDigits(text) !== undefined)
     ? { type: "bigint", ...doubt }
@@ -88,7 +88,10 @@ function codeGuess(cells: readonly Cell[], style: NumberStyle, name?: string): T
     const cell = shape && cells.find(({ plain }) => shape.test(plain));
     if (cell) return { type: "string", note: `a number would lose the ${what} of ${quotedStart(cell.text)}` };
   }
-  if (cells.every(({ text }) => !/\d/.test(text) || isIpAddress(text))) return { type: "string" };
+  const texts = cells.map(({ text }) => text);
+  if (texts.every((text) => !/\d/.test(text) || isIpAddress(text))) return { type: "string" };
+  if (areVersions(texts, name))
+    return { type: "string", note: "a number would lose the final zeros of versions" };
   const [{ text: first }] = cells as [Cell];
   // Amounts differ in length, unlike phone numbers and ids.
   const isGroupedId =
@@ -96,13 +99,22 @@ function codeGuess(cells: readonly Cell[], style: NumberStyle, name?: string): T
     !openShape.test(first) &&
     /^\d+(?:\D\d{3})+$/.test(first) &&
     cells.every(({ text }) => text.length === first.length);
-  if (!isGroupedId) return undefined;
-  const call = name && guessCall({ fields: { [name]: "number?" }, decimal: style.decimal });
+  const isPhone =
+    /phone|tel\b|telef|fax|mobil/i.test(name ?? "") && texts.some((text) => /\d\s\d/.test(text));
+  const isFootnote = texts.every((text) => /^\(\d+\)$|^\d+-$/.test(text));
+  const list = style.decimal === "," && !style.isDecimalGiven ? listAmong(texts, style, name) : undefined;
+  if (!isGroupedId && !isPhone && !isFootnote && list === undefined) return undefined;
+  const call =
+    name &&
+    guessCall({ fields: { [name]: "number?" }, decimal: style.decimal, ...(isFootnote && { currency: "" }) });
   return {
     type: "string",
     ...noted(
       call &&
-        warning("READ_AS_TEXT", `${quotedStart(first)} is read as text; if it is a number, use ${call}`),
+        warning(
+          "READ_AS_TEXT",
+          `${quotedStart(list ?? first)} is read as text; if it is a number, use ${call}`,
+        ),
     ),
   };
 }
@@ -113,47 +125,32 @@ function isIpAddress(text: string): boolean {
 }
 
 /** Returns a note if the numbers may mean something else, or are not read exactly. */
-function doubtOf(cells: readonly Cell[], style: NumberStyle, name?: string): Note | undefined {
+function doubtOf(cells: readonly Cell[], style: NumberStyle): Note | undefined {
   const texts = cells.map(({ text }) => text);
   const shortened = texts.find(isShortenedId);
   if (shortened !== undefined) return `if ${quotedStart(shortened)} is an id, it has lost its last digits`;
-  const isWhole = cells.every(({ plain }) => wholeDigits(plain) !== undefined && !plain.includes("."));
-  const rounded = isWhole ? undefined : cells.find(({ plain }) => isRounded(plain));
-  if (rounded !== undefined && cells.every(({ plain }) => isWrittenAsDouble(plain)))
-    return roundingNote(rounded.text, name);
-  const ambiguity = ambiguityNote(texts, style);
-  if (ambiguity !== undefined) return ambiguity;
-  const { currency = "", decimal, expectsCommas, isDecimalGiven } = style;
-  if (currency !== "" && texts.some((text) => text.includes(currency))) return undefined;
-  const isPhone = ({ plain }: Cell): boolean => /^\d{7,}$/.test(plain);
-  const rivals: readonly (readonly [what: string, shape: RegExp | false])[] = [
-    ["a version", mayBeVersions(texts, name) && /^\d+\.\d+0$/],
-    ["a list", decimal === "," && !expectsCommas && !isDecimalGiven && mayBeLists(texts) && /^\d+,\d+$/],
-    ["a code", style.currency !== undefined && /^\(\d+\)$|^\d+-$/],
-    ["a phone number", cells.every(isPhone) && /\d\s\d/],
-  ];
-  for (const [what, shape] of rivals) {
-    const cell = shape && cells.find(({ text }) => shape.test(text));
-    if (cell)
-      return warning(
-        "NUMBER_AMBIGUOUS",
-        `${quotedStart(cell.text)} is read as ${Number(cell.plain)}; if it is ${what}, ${asText(name)}`,
-      );
-  }
-  return undefined;
+  return ambiguityNote(texts, style);
 }
 
-/** Versions differ in their number of decimals, and have no part such as `05`, unless the column's name says so. */
-function mayBeVersions(texts: readonly string[], name = ""): boolean {
-  const isLike =
-    /version|release|code|icd|section/i.test(name) || texts.every((text) => /^\d+\.[1-9]?\d$/.test(text));
-  return isLike && new Set(texts.flatMap((text) => /\.(\d+)$/.exec(text)?.[1]?.length ?? [])).size > 1;
+/** Versions differ in their number of decimals, and end in a zero that matters: the name says so, or 3.1 occurs beside 3.10. */
+function areVersions(texts: readonly string[], name = ""): boolean {
+  const padded = texts.filter((text) => /^\d+\.[1-9]\d*0$/.test(text));
+  if (padded.length === 0) return false;
+  if (/version|release|code|icd|section/i.test(name))
+    return new Set(texts.flatMap((text) => /\.(\d+)$/.exec(text)?.[1]?.length ?? [])).size > 1;
+  const all = new Set(texts);
+  return (
+    texts.every((text) => /^\d+\.[1-9]?\d$/.test(text)) &&
+    padded.every((text) => /\.[12]0$/.test(text) && all.has(text.slice(0, -1)))
+  );
 }
 
-/** A column has fractions if most cells have a comma, and some are no list, such as `3,05` or `-1,5`. */
-function mayBeLists(texts: readonly string[]): boolean {
+/** Returns a cell such as `4,7` if its column has lists: none is like `3,05` or `-1,5`, and the name says so, or most have one item. */
+function listAmong(texts: readonly string[], { delimiter }: NumberStyle, name = ""): string | undefined {
   const marked = texts.filter((text) => text.includes(","));
-  return marked.length * 2 <= texts.length || !marked.some((text) => /,0\d|[^\d,]/.test(text));
+  if (marked.some((text) => /,0\d|[^\d,]/.test(text))) return undefined;
+  const isNamed = /(?:\b|_)(?:ids|codes|list|tags)$/i.test(name) || /[a-z]Ids$/.test(name);
+  return isNamed || (delimiter !== ";" && marked.length * 2 <= texts.length) ? marked[0] : undefined;
 }
 
 /** Whether a number has digits that its nearest double lacks. A double that was printed with all its digits has none. */
@@ -165,20 +162,21 @@ export function isRounded(plain: string): boolean {
   return digits.length > 100 || digitsOf(Number(plain).toPrecision(digits.length)) !== digits;
 }
 
-function roundingNote(text: string, name?: string): Note {
-  return warning(
-    "PRECISION_LOST",
-    `${quotedStart(text)} is rounded; a type such as decimal(38, 2) keeps all digits, or ${asText(name)}`,
-  );
-}
-
 /** The number of values that show how a table writes numbers. */
 const habitMin = 10;
 
-/** Whether a column has many numbers whose point cannot separate thousands. */
-export function showsPoints(texts: readonly string[]): boolean {
-  const isProof = (text: string): boolean => /^-?\d*\.\d+$/.test(text) && !openShape.test(text);
-  return texts.slice(0, 10 * habitMin).filter(isProof).length >= habitMin;
+/** The delimiter that usually goes with each decimal separator. */
+const usualDelimiters = { ".": ",", ",": ";" } as const;
+
+/** Returns the decimal separators of numbers that cannot have one of thousands instead. With the usual delimiter, one is enough. */
+export function shownDecimals(columns: readonly (readonly string[])[], delimiter: string): readonly string[] {
+  return ([".", ","] as const).filter((sign) => {
+    const isProof = (text: string): boolean =>
+      /^-?\p{Sc}?\d*([.,])\d+(?: ?\p{Sc})?$/u.exec(text)?.[1] === sign &&
+      !/\d[.,]\d{3}(?!\d)/.test(text.replace(/^-?0/, ""));
+    const needed = usualDelimiters[sign] === delimiter ? 1 : habitMin;
+    return columns.some((texts) => texts.slice(0, 10 * habitMin).filter(isProof).length >= needed);
+  });
 }
 
 /** Returns a note if the column is ambiguous, because each of its points or commas is followed by three digits. */
@@ -189,21 +187,20 @@ export function ambiguityNote(texts: readonly string[], style: NumberStyle): Not
   if (style.isDecimalGiven || texts.some((text) => isMarked(text) && !isOpen(text))) return undefined;
   const marked = texts.filter(isMarked);
   if (marked.length === 0) return undefined;
-  // A writer that drops the zeros of 980.000 would drop other final zeros too, so 980 suggests thousands.
-  const hasWhole = marked.length < texts.length;
-  const isSettled = marked[0]!.includes(",")
-    ? style.showsPoints || (hasWhole && new Set(marked).size >= habitMin)
-    : style.showsPoints && !hasWhole;
-  if (style.decimal === "." && isSettled) return undefined;
-  const other = style.decimal === "," ? "." : ",";
+  const { decimal = ".", delimiter, shown = [] } = style;
+  const [hasWhole, isShown] = [marked.length < texts.length, shown.includes(decimal)];
+  // A writer that drops the zeros of 980.000 would drop those of 1.500 too, so both together suggest thousands.
+  const isSettled = marked[0]!.includes(decimal)
+    ? (isShown || (decimal === "." && delimiter === ",")) &&
+      !(hasWhole && marked.some((text) => bare(text).endsWith("0")))
+    : decimal === "."
+      ? isShown || /[$£]/.test(marked[0]!) || (hasWhole && new Set(marked).size >= habitMin)
+      : isShown && (hasWhole || marked[0]!.includes("€"));
+  const other = decimal === "," ? "." : ",";
   const [taken, rival] = [style, { ...style, decimal: other } as const].map((each) =>
     numberTextOf(marked[0]!, each),
   );
-  return (
-    rival &&
-    warning(
-      "NUMBER_AMBIGUOUS",
-      `"${marked[0]}" is read as ${taken}; if it is ${rival}, use ${guessCall({ decimal: other })}`,
-    )
-  );
+  if (isSettled || rival === undefined) return undefined;
+  const calls = [other, decimal].map((each) => guessCall({ decimal: each }));
+  return warning("NUMBER_AMBIGUOUS", `"${marked[0]}" may be ${rival} or ${taken}; use ${calls.join(" or ")}`);
 }

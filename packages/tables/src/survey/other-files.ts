@@ -24,9 +24,14 @@ export async function withOtherFiles(
   const dropWarnings = collectWarnings();
   try {
     const layouts = await layoutsOf(found, others);
-    if (found.sample !== undefined) return await withColumnsOf(layouts, found, survey);
+    const headers = [...(found.headers ?? []), ...layouts.values()];
+    if (found.sample !== undefined) return await withColumnsOf(layouts, { ...found, headers }, survey);
     const all = await survey([...seen, ...layouts.keys()]);
-    return { ...found, fields: all.fields.map((field, index) => keepingValues(found.fields[index], field)) };
+    return {
+      ...found,
+      headers,
+      fields: all.fields.map((field, index) => keepingValues(found.fields[index], field)),
+    };
   } finally {
     dropWarnings();
   }

@@ -1,8 +1,8 @@
 /** Proves guessed types by reading the sample with them, so that a wrong guess cannot give a reader that fails. */
 
-import { collectWarnings, FanfoldError, guessCall, type InputRange } from "@fanfold/job";
+import { collectWarnings, FanfoldError, type InputRange } from "@fanfold/job";
 import { fieldOf } from "./cell-types.js";
-import { type Note, noted, warning } from "./notes.js";
+import { warning } from "./notes.js";
 import { type FieldGuess, type Findings, type ReaderCall, sampleOf } from "./survey.js";
 
 /** Widens the fields that the reader refuses. A field that no type fits is left out, with a note. */
@@ -10,7 +10,8 @@ export async function withProvenFields<F extends Findings>(
   found: F,
   files: readonly InputRange[],
 ): Promise<F> {
-  if (found.isProven && found.folders === undefined) return found;
+  // The types of CSV come from the rules of its reader.
+  if (found.format === "csv") return found;
   const skipped = new Set(found.sample?.malformed.map(placeOf));
   if (found.sample === undefined || (await refusalOf(found, files, skipped)) === undefined) return found;
   const fields: FieldGuess[] = [];
@@ -30,28 +31,27 @@ export async function withProvenFields<F extends Findings>(
     }
     const [guessed] = some as [FieldGuess];
     let refusal: string | undefined;
-    let cell: string | undefined;
-    for (const field of [guessed, ...nearby(guessed, found.format), widened(guessed, found.format)]) {
+    for (const field of [guessed, ...nearby(guessed), widened(guessed, found.format)]) {
       refusal = await refusalWith([field]);
-      cell = /" is ("(?:[^"\\]|\\.)*")/.exec(refusal ?? "")?.[1] ?? cell;
       if (refusal !== undefined) continue;
-      const isLost =
-        found.format === "csv" && field.type.startsWith("string") && !guessed.type.startsWith("string");
-      fields.push(isLost && cell !== undefined ? { ...field, ...noted(lateWordNote(cell)) } : field);
+      fields.push(field);
       break;
     }
     if (refusal !== undefined)
-      notes.push(warning("DATA_LEFT_OUT", `${JSON.stringify(guessed.name)} is left out: ${refusal}`));
+      notes.push(
+        warning(
+          "DATA_LEFT_OUT",
+          `no type fits the field ${JSON.stringify(guessed.name)}, so it would be left out: ${refusal}`,
+        ),
+      );
   };
   if (found.fields.length > 0) await prove(found.fields);
   return { ...found, fields, notes };
 }
 
-/** A reader decodes a whole block, so it may meet a fraction or an empty cell in the rows just after the sample. */
-function nearby(field: FieldGuess, format: ReaderCall["format"]): readonly FieldGuess[] {
-  const types = format === "csv" ? [field.type, field.type.replace(/^int32/, "number")] : [field.type];
-  const all = new Set(types.flatMap((type) => [type, type.replace(/\??$/, "?")]));
-  return [...all].slice(1).map((type) => ({ ...field, type }));
+/** A reader decodes a whole block, so it may meet a missing value in the rows just after the sample. */
+function nearby(field: FieldGuess): readonly FieldGuess[] {
+  return field.type.endsWith("?") ? [] : [{ ...field, type: `${field.type}?` }];
 }
 
 function widened({ name, type, parts }: FieldGuess, format: ReaderCall["format"]): FieldGuess {
@@ -61,14 +61,6 @@ function widened({ name, type, parts }: FieldGuess, format: ReaderCall["format"]
   const wider = format === "jsonLines" && /^(?:int32|bigint)$/.test(refused) ? "number" : "string";
   const note = `not all its values can be read as "${refused}"`;
   return fieldOf(name, { type: wider, note }, type.endsWith("?"));
-}
-
-/** @param cell in quotes */
-function lateWordNote(cell: string): Note {
-  return warning(
-    "READ_AS_TEXT",
-    `it is read as text, because of ${cell}; to read such cells as missing in all columns, use ${guessCall({ nulls: [JSON.parse(cell).trim()] })}`,
-  );
 }
 
 function placeOf({ details }: FanfoldError): string {

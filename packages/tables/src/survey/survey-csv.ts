@@ -1,34 +1,36 @@
 /** Finds the options and the fields with which `csv()` reads some files. */
 import { setImmediate } from "node:timers/promises";
-import { ColumnNames, cellValue, currencyIn, numberTextOf, openShape, quotedStart } from "@fanfold/formats";
-import { type CsvReaderSpec, FanfoldError, type GuessOptions, guessCall } from "@fanfold/job";
+import { ColumnNames, currencyIn, fileRecords, numberTextOf, openShape, quotedStart } from "@fanfold/formats";
+import { FanfoldError, type GuessOptions, guessCall, marksOf } from "@fanfold/job";
 import { escapeNotes } from "./backslash-escapes.js";
 import { type CellStyle, fieldOf } from "./cell-types.js";
 import { type CsvInput, type CsvTable, csvTableOf } from "./csv-table.js";
 import { dateOrderOf } from "./date-types.js";
 import { type Note, type Noted, noted, warning } from "./notes.js";
-import { ambiguityNote, showsPoints } from "./number-types.js";
-import { type Findings, fieldNamesOf, type ReaderCall, readerOf, type TypeGuess } from "./survey.js";
+import { ambiguityNote, shownDecimals } from "./number-types.js";
+import { type Findings, fieldNamesOf, readerOf, type TypeGuess } from "./survey.js";
 import { isNumberType, TextColumn } from "./text-column.js";
 
 /** Returns undefined for text that is more likely no table. */
 export async function surveyCsv(input: CsvInput): Promise<Findings | undefined> {
   // A reader takes a currency only together with a decimal separator, which is not known yet.
-  const { currency: _, ...given } = input.given;
+  const { currency: _, nulls: _nulls, ...given } = input.given;
   const table = await csvTableOf({ ...input, given });
   const { sample, notes, doubts } = table;
-  const { typed, style, nulls } = await typesOf(table, input.given);
+  const { typed, style, nulls } = await typesOf(table, input);
   // Prose with commas can also parse as a table of strings.
   const isLikely =
     typed.some(({ guess }) => guess.type !== "string") || (notes.length === 0 && sample.count > 0);
   if (!input.isTable && !(typed.length > 1 && isLikely)) return undefined;
   const wordNotes = await wordNotesOf({ typed, style, nulls }, sample.count);
   const fields = await inTurns(typed, sample.count, ({ column, guess }) => {
-    const marks = [...column.marks].filter((mark) => nulls.includes(mark));
-    const guessed = marks.filter((mark) => !given.nulls?.includes(mark));
+    const marks = marksIn(column, guess, input.given);
     const own =
       guess.type === "string"
-        ? noted(missingNote(column, guessed), guess.note === undefined ? wordNotes.get(column) : guess)
+        ? noted(
+            keptMarkNote(column, marks, nulls, input.given),
+            guess.note === undefined ? wordNotes.get(column) : guess,
+          )
         : noted(guess.note === undefined ? isNumberType(guess.type) && noteOfOneFile(column, style) : guess);
     return fieldOf(
       column.name,
@@ -46,34 +48,39 @@ export async function surveyCsv(input: CsvInput): Promise<Findings | undefined> 
       ({ column, guess }) =>
         isNumberType(guess.type) && !column.isPlain && column.present.some(dependsOnStyle),
     );
+  const byField = typed.map(({ column, guess }) => [column, marksIn(column, guess, input.given)] as const);
+  const isOneList =
+    (input.given.nulls === undefined || Array.isArray(input.given.nulls)) &&
+    byField.every(([{ marks }, own]) => nulls.every((mark) => own.includes(mark) || !marks.has(mark)));
+  const lists = byField.map(
+    ([{ name }, own]) => [name, [...new Set([...marksOf(input.given.nulls, name), ...own])]] as const,
+  );
   const options = {
     ...table.options,
     ...(needsDecimal && { decimal }),
     ...(currency !== undefined && { currency }),
-    ...(nulls.length > 0 && { nulls }),
+    ...(isOneList
+      ? nulls.length > 0 && { nulls }
+      : { nulls: Object.fromEntries(lists.filter(([, own]) => own.length > 0)) }),
   };
-  const call = { format: "csv", options, fields } as const;
-  // Only exact times have a range that their texts do not show.
-  const isProven = !fields.some(({ type }) => type.includes("_")) && fitsFollowing(call, table);
-  return { ...call, sample, notes: [...notes, ...doubts, ...escapeNotes(table)], isProven };
+  const { headers } = table;
+  return {
+    format: "csv",
+    options,
+    fields,
+    sample,
+    headers,
+    notes: [...notes, ...doubts, ...escapeNotes(table)],
+  };
 }
 
-/** Whether the reader takes the rows just after the sample, which it decodes in the same block. */
-function fitsFollowing(call: ReaderCall, { sample, headers }: CsvTable): boolean {
-  if (sample.isWhole) return true;
-  const reader = readerOf(call) as CsvReaderSpec;
-  const refusal = new FanfoldError("RECORD_MALFORMED", "a cell does not fit its guessed type");
-  try {
-    for (const [file, rows] of (sample.following ?? []).entries())
-      for (const field of reader.fields ?? []) {
-        const index = headers[file]!.indexOf(field.name);
-        for (const row of rows as string[][]) cellValue(row[index] ?? "", field, reader, () => refusal);
-      }
-    return true;
-  } catch (error) {
-    if (error === refusal) return false;
-    throw error;
-  }
+/** Returns the marks that mean a missing value in a column. Among texts, `NA` may be a country, unless the user lists it. */
+function marksIn(
+  { name, marks }: TextColumn,
+  { type }: TypeGuess,
+  { nulls }: GuessOptions,
+): readonly string[] {
+  return [...marks].filter((mark) => type !== "string" || marksOf(nulls, name).includes(mark));
 }
 
 /** The cells that are examined per turn of the event loop. */
@@ -92,15 +99,11 @@ interface Types {
   readonly nulls: readonly string[];
 }
 
-async function typesOf(
-  table: CsvTable,
-  given: GuessOptions,
-  guessesNulls = given.nulls?.length !== 0,
-): Promise<Types> {
-  const { headers, sample } = table;
+async function typesOf(table: CsvTable, input: CsvInput): Promise<Types> {
+  const [{ headers, sample }, { given }] = [table, input];
   const names = new ColumnNames(fieldNamesOf(headers));
   const columns = await inTurns(names.names, sample.count, (name) => {
-    const column = new TextColumn(name, given.nulls ?? [], guessesNulls);
+    const column = new TextColumn(name, marksOf(given.nulls, name), given.nulls?.length !== 0);
     for (const [file, rows] of sample.records.entries())
       column.add(rows as string[][], headers[file]!.indexOf(name));
     return column;
@@ -109,6 +112,9 @@ async function typesOf(
     Object.entries(given.fields ?? {}).map(([name, type]) => [columns[names.indexOf(name)], String(type)]),
   );
   const isText = (column: TextColumn): boolean => declared.get(column)?.startsWith("string") === true;
+  const empty = columns.filter((column) => column.present.length === 0 && !declared.has(column));
+  if (!sample.isWhole && empty.length > 0) await sampleOn(empty, table, input);
+  for (const column of columns) column.finish();
   const style = await styleOf(
     columns.filter((column) => !isText(column) && !column.isPlain),
     table,
@@ -116,35 +122,67 @@ async function typesOf(
   );
   const typed = await inTurns(columns, sample.count, (column) => {
     if (isText(column)) return { column, guess: { type: "string", note: "it is declared" } };
-    const hasOnlyMarks = column.present.length === 0 && column.marks.size > 0;
-    return { column, guess: hasOnlyMarks ? { type: "string" } : column.type(style) };
+    const hasOnlyMarks = column.present.length === 0 && column.marks.size > 0 && !declared.has(column);
+    const guess = hasOnlyMarks ? { type: "string" } : column.type(style);
+    // The declaration replaces this type, which only shows that the column's marks are missing values.
+    return { column, guess: declared.has(column) && guess.type === "string" ? { type: "any" } : guess };
   });
-  const marksIn = (ofText: boolean): readonly string[] =>
-    typed.flatMap(({ column, guess }) =>
-      (declared.get(column) ?? guess.type).startsWith("string") === ofText ? [...column.marks] : [],
-    );
-  // Take null markers only from columns that are not strings: the `nulls` option applies to all columns, and
-  // "NA" may be a country. So the user's own list is extended only if no text is lost by that.
-  const nulls = [...new Set([...(given.nulls ?? []), ...marksIn(false)])];
-  const losesText = marksIn(true).some(
-    (mark) => given.nulls?.includes(mark) === false && nulls.includes(mark),
-  );
-  return losesText ? await typesOf(table, given, false) : { typed, style, nulls };
+  const listed = Array.isArray(given.nulls) ? given.nulls : [];
+  const found = typed.flatMap(({ column, guess }) => marksIn(column, guess, given));
+  return { typed, style, nulls: [...new Set([...listed, ...found])] };
 }
 
-/** Returns a note if a column of text loses cells to the marks of other columns. Some marks are words or codes too. */
-function missingNote({ present }: TextColumn, marks: readonly string[]): Note | undefined {
-  const isAmongCodes = (): boolean =>
-    present.filter((text) => /^[A-Z]{2,5}$/.test(text)).length * 2 > present.length;
-  const word = marks.find(
-    (mark) =>
-      /^(?:[Nn]one|NONE|[Nn]il|Nan|Nat|[Nn]a|-+|\?)$/.test(mark) ||
-      (/^N(?:A[NT]?|IL)$/.test(mark) && isAmongCodes()),
-  );
-  if (word === undefined) return marks[0] && `${JSON.stringify(marks[0])} is read as missing here too`;
+/** A guess precedes the plan, so it does not know whether a step reads a column. It therefore spends little time on an empty one. */
+const further = { bytesMax: 32 * 1024 * 1024, valuesMax: 1_000 } as const;
+
+/** Adds later values to the columns that have none in the sample. */
+async function sampleOn(
+  columns: readonly TextColumn[],
+  { options }: CsvTable,
+  { files }: CsvInput,
+): Promise<void> {
+  const fields = columns.map(({ name }) => ({ name, type: "string?" }));
+  const reader = readerOf({ format: "csv", options: { ...options, totals: "keep" }, fields });
+  const values = columns.map(() => new Set<string>());
+  const isEnough = (bytes: number): boolean =>
+    bytes > further.bytesMax / files.length || values.every(({ size }) => size >= further.valuesMax);
+  try {
+    for (const file of files) {
+      let bytes = 0;
+      for await (const batch of fileRecords(reader, { isQuiet: true, isSample: true }).batches({
+        ranges: [file],
+      })) {
+        for (const [n, { name }] of columns.entries())
+          for (const row of batch.records as Record<string, string | undefined>[])
+            if (row[name] !== undefined && values[n]!.size < further.valuesMax) values[n]!.add(row[name]);
+        bytes += batch.inputBytes;
+        if (isEnough(bytes)) break;
+      }
+    }
+  } catch (error) {
+    // The run reports such a row, with its place.
+    if (!(error instanceof FanfoldError) || !/^(?:RECORD_MALFORMED|INPUT_ENCODING)$/.test(error.code))
+      throw error;
+  }
+  for (const [n, column] of columns.entries())
+    column.add(
+      Array.from(values[n]!, (text) => [text]),
+      0,
+    );
+}
+
+/** Returns advice if a column of text has a mark that is a missing value in other columns, as R writes `NA` in all. */
+function keptMarkNote(
+  column: TextColumn,
+  own: readonly string[],
+  nulls: readonly string[],
+  given: GuessOptions,
+): Note | undefined {
+  const mark = nulls.find((each) => column.marks.has(each) && !own.includes(each));
+  if (mark === undefined || given.nulls !== undefined) return undefined;
   return warning(
-    "NULL_AMBIGUOUS",
-    `${JSON.stringify(word)} is read as missing here too; to keep it as text in all columns, use ${guessCall({ nulls: [] })}`,
+    "DATA_UNUSUAL",
+    `${JSON.stringify(mark)} stays text, although it is a missing value among numbers; if it is one here too, use ${guessCall({ nulls: [mark] })}`,
   );
 }
 
@@ -185,7 +223,7 @@ function noteOfOneFile(column: TextColumn, style: CellStyle): Note | undefined {
   const thousands = style.decimal === "," ? "." : ",";
   return (column.isPlain ? [] : column.byFile)
     .filter((texts) => texts.length < column.present.length && texts.some((text) => text.includes(thousands)))
-    .map((texts) => ambiguityNote(texts, { ...style, showsPoints: false }))
+    .map((texts) => ambiguityNote(texts, { ...style, shown: [] }))
     .find((note) => note !== undefined);
 }
 
@@ -211,9 +249,13 @@ async function styleOf(
   const found = [undefined, ...[...new Set(signs.flat())].filter((each) => currencyPattern.test(each))];
   const decimals = expectsCommas ? ([",", "."] as const) : ([".", ","] as const);
   const facts = {
-    expectsCommas,
+    delimiter,
+    isWhole: sample.isWhole,
     isDecimalGiven: given.decimal !== undefined,
-    showsPoints: !expectsCommas && columns.some(({ present }) => showsPoints(present)),
+    shown: shownDecimals(
+      columns.map(({ present }) => present),
+      delimiter,
+    ),
   };
   const styles = (given.currency === undefined ? found : [given.currency]).flatMap((currency) =>
     (given.decimal === undefined ? decimals : [given.decimal]).map((decimal) => ({
@@ -224,8 +266,9 @@ async function styleOf(
   );
   const counts: number[] = [];
   for (const style of styles) {
-    const types = await inTurns(columns, sample.count, (column) => column.numberType(style)?.type);
-    counts.push(types.filter((type) => isNumberType(type)).length);
+    const types = await inTurns(columns, sample.count, (column) => column.numberType(style));
+    // A column that only may have numbers decides a tie, so that it gets its advice.
+    counts.push(types.reduce((sum, guess) => sum + (isNumberType(guess?.type) ? columns.length + 1 : Number(!!guess?.warnings)), 0));
   }
   const order =
     dateOrderOf(columns.map(({ name, present }) => [name, present])) ??

@@ -64,7 +64,8 @@ export async function surveyInput(
   { given = {}, held, keepsDocs, refusesMixed, skipsMalformed, skipsBadFiles }: SurveyOptions = {},
 ): Promise<Survey> {
   const ofFiles: Note[] = [];
-  const warn: Warn = (found) => void ofFiles.push(repeated(found));
+  // A task would find a row of totals only after it has passed on the other rows.
+  const warn: Warn = (found) => void ofFiles.push(found.code === "ROW_NOT_DATA" ? found : repeated(found));
   const listed = held ? [] : await tableOrFiles(inputs, warn);
   if (!Array.isArray(listed)) return withGivenFields(listed, given);
   const all = held ? [held] : listed.map(wholeOf);
@@ -246,7 +247,7 @@ function partitionsOf(files: readonly InputRange[], inputs: readonly string[]): 
   return names.map((name) => {
     const values = [...new Set(all.map((each) => each.get(name)!))];
     const texts = values.filter((value) => value !== null && value !== "NULL");
-    const guess = typeOfTexts(texts, {});
+    const guess = typeOfTexts(texts, { isDecimalGiven: true });
     const isReadable =
       guess.dateFormat === undefined &&
       (!/^(date|timestamp)/.test(guess.type) ||

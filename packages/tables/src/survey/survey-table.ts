@@ -25,7 +25,7 @@ export async function surveyTable(
       types.length < files.length || types.some(({ hasNulls }) => hasNulls),
     );
   });
-  return { ...call, fields, notes: [] };
+  return { ...call, fields, notes: [], headers: looks.map(({ columns }) => columns!) };
 }
 
 function commonType(types: readonly StoredType[]): TypeGuess {

@@ -73,6 +73,7 @@ export async function surveyXlsx(
     ...call,
     fields: hasRival ? fields.map(quiet) : fields,
     notes,
+    headers: tables.map(({ columns }) => columns),
     ...(given["sheet"] === undefined && { sheets: [...sheets] }),
     sample: { count, isWhole: true, malformed: [] },
   };

@@ -40,6 +40,7 @@ export interface FieldGuess extends Noted {
   readonly dateFormat?: string;
   /** Whether a 64-bit integer in it is too large for a number, if the statistics of the files tell. */
   readonly hasLargeIntegers?: boolean;
+  readonly isPercent?: true;
   /** The user's own declaration, which replaces the guess. */
   readonly declared?: unknown;
 }
@@ -74,8 +75,8 @@ export interface Findings extends ReaderCall {
   readonly notes: readonly Note[];
   /** Set for workbooks whose sheet is guessed: the sheets that are read. */
   readonly sheets?: readonly string[];
-  /** Whether the survey has tried every cell that it has read by the reader's own rules. */
-  readonly isProven?: boolean;
+  /** The columns of the files. */
+  readonly headers?: readonly ColumnNames[];
 }
 
 export interface Survey extends Findings {
@@ -99,7 +100,8 @@ export function isTimeType(declared = ""): boolean {
 export function optionsOf({ format, options: all, fields }: ReaderCall): Readonly<Record<string, unknown>> {
   if (format === "splitFields") return all;
   const { fields: _fields, dateFormat: _dates, ...options } = all;
-  if (fields.length === 0) return options;
+  const { nulls: _nulls, ...ofTexts } = options;
+  if (fields.length === 0) return format === "csv" ? ofTexts : options;
   const dates = fields.filter(({ type }) => isTimeType(type));
   const patterns = dates.flatMap(({ name, dateFormat }) =>
     dateFormat === undefined ? [] : [[name, dateFormat] as const],

@@ -1,6 +1,8 @@
 import { nullText, numberTextOf, patternsFitting } from "@fanfold/formats";
+import { guessCall } from "@fanfold/job";
 import { type CellStyle, typeOfTexts } from "./cell-types.js";
 import { timeOf } from "./date-types.js";
+import { asText, noted, warning } from "./notes.js";
 import { type NumberStyle, numberTypeOf, shortFraction, smallInteger } from "./number-types.js";
 import type { TypeGuess } from "./survey.js";
 
@@ -15,12 +17,13 @@ export function isNumberType(type = ""): boolean {
 export class TextColumn {
   readonly name: string;
   /** The trimmed texts, excluding empty ones and marks. Within a file, only plain numbers are repeated. */
-  readonly present: string[] = [];
+  present: string[] = [];
   /** The texts that may stand for a missing value. */
   readonly marks: Set<string> = new Set();
   hasBlanks = false;
   /** Whether all values are integers that every style reads alike. */
   isPlain = true;
+  #isPercent = false;
   readonly #files: { readonly rows: readonly (readonly string[])[]; readonly index: number }[] = [];
   readonly #nulls: readonly string[];
   readonly #fileEnds: number[] = [];
@@ -60,6 +63,14 @@ export class TextColumn {
     }
   }
 
+  /** Call it after the last file. If all values are percentages, it removes their signs. */
+  finish(): void {
+    this.#isPercent =
+      this.present.length > 0 && this.present.every((text) => /^[+-]?[\d.,]+\s?%$/.test(text));
+    if (this.#isPercent)
+      this.present = this.present.map((text) => text.slice(0, -1).trimEnd().replace("+", ""));
+  }
+
   get byFile(): readonly (readonly string[])[] {
     return this.#fileEnds.map((end, file) => this.present.slice(this.#fileEnds[file - 1] ?? 0, end));
   }
@@ -71,7 +82,11 @@ export class TextColumn {
   }
 
   type(style: CellStyle): TypeGuess {
-    return typeOfTexts(this.present, style, this.name, () => this.numberType(style));
+    if (!this.#isPercent) return typeOfTexts(this.present, style, this.name, () => this.numberType(style));
+    const guess = this.numberType(style);
+    if (!isNumberType(guess?.type)) return { type: "string" };
+    const advice = `percentages are read as fractions, so 45% is 0.45; to confirm that, use ${guessCall({ fields: { [this.name]: "number?" } })}; to keep the texts, ${asText(this.name)}`;
+    return { type: "number", isPercent: true, ...noted(guess, warning("DATA_UNUSUAL", advice)) };
   }
 
   /** Returns the few words without which a column of text would have numbers or dates. */
