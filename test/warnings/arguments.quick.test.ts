@@ -18,6 +18,12 @@ it.each<[string, readonly unknown[]]>([
   );
 });
 
+it("nulls needs declared or guessed fields", async () => {
+  const nulls = ["Ulm"];
+  await expect(from(table(), csv({ nulls })).count()).rejects.toThrow("use guess({ nulls })");
+  expect(await from(table(), guess({ nulls })).select("shop").toArray()).toEqual([{ shop: undefined }]);
+});
+
 it("a dateFormat must have a field to act on", async () => {
   const dateFormat = "dd.MM.yyyy";
   await expect(from(table(), csv({ dateFormat })).count()).rejects.toThrow("use guess({ dateFormat })");

@@ -140,7 +140,6 @@ export {
   type DateOptions,
   type DateToken,
   dateParts,
-  unreadDateFormat,
 } from "./formats/date-format.js";
 export type { TextOptions } from "./formats/decoding.js";
 export { defineFormat, type FormatDefinition } from "./formats/define-format.js";
@@ -272,6 +271,7 @@ export {
   wholeFiles,
   words,
 } from "./formats/text.js";
+export { unreadOptionOf } from "./formats/unread-options.js";
 export { isInProgram, range, values } from "./formats/values.js";
 export { type XlsxOptions, xlsx } from "./formats/xlsx.js";
 export { ZoneOffsets } from "./formats/zone-offsets.js";

@@ -138,7 +138,6 @@ describe("a job's parts", () => {
   it.each([
     [csv, { header: false }, "give the names"],
     [csv, { skipEmptyLines: true }, '"skipEmptyLines" is not an option'],
-    [csv, { nulls: ["NA"] }, "nulls applies to declared fields"],
     [csv, { fields: { day: "string" }, dateFormat: "dd.MM.yyyy" }, "dateFormat applies to no field"],
     [delta, { timestamp: "2026-01-01" }, '"timestamp" is not an option'],
     [textLines, { encoding: "auto" }, "encodings are not detected"],

@@ -3,14 +3,14 @@ import {
   FanfoldError,
   type Reader,
   type TextDecoding,
-  unreadDateFormat,
+  unreadOptionOf,
   type Writer,
 } from "@fanfold/job";
 
 /** Returns advice on the options that apply only to reading, or only to writing. @throws `JOB_INVALID` */
 export function unusedOptionsOf({ input, output, outputs = {} }: AnyJob): readonly string[] {
   const written = [output, ...Object.values(outputs)];
-  const problem = written.some((each) => Object.is(each, input)) ? undefined : unreadDateFormat(input);
+  const problem = written.some((each) => Object.is(each, input)) ? undefined : unreadOptionOf(input);
   if (problem !== undefined) throw new FanfoldError("JOB_INVALID", `${problem}.`);
   return written.flatMap(unusedEncoding);
 }

@@ -147,8 +147,6 @@ export function csv<const F extends FlatFields>(
 export function csv<T extends CsvRow = CsvRow>(options?: CsvOptions): Reader<T> & Writer;
 export function csv(options: CsvOptions & Partial<FieldOptions<FlatFields>> = {}): Reader<unknown> & Writer {
   checkValues(options);
-  if (options.nulls !== undefined && options.fields === undefined)
-    throw formatInvalid("csv: nulls applies to declared fields. Declare them, or use guess({ nulls }).");
   const dated = datedFields(
     "csv",
     options.fields === undefined ? undefined : fieldSpecs("csv", options.fields),

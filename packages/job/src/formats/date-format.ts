@@ -204,14 +204,3 @@ export function datedFields(
         : { ...general, ...zone, columns },
   };
 }
-
-/** Without `fields`, a format can write dates by a pattern, but has no field to read them into. Returns that problem, if it has it. */
-export function unreadDateFormat(format: object): string | undefined {
-  const { reader, writer } = format as {
-    readonly reader?: { readonly kind: string; readonly fields?: unknown };
-    readonly writer?: { readonly dates?: DateColumns };
-  };
-  const { dateFormat, columns = [] } = writer?.dates ?? {};
-  if (reader?.fields !== undefined || (dateFormat === undefined && columns.length === 0)) return undefined;
-  return `${reader!.kind}: dateFormat reads only fields that are declared as "date" or "timestamp". Declare them, or use guess({ dateFormat })`;
-}

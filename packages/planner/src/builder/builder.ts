@@ -10,7 +10,7 @@ import {
   isPromiseObject,
   jsonLines,
   mergeOutputOf,
-  unreadDateFormat,
+  unreadOptionOf,
   withCode,
 } from "@fanfold/job";
 import { comparedUnits } from "../compared-units.js";
@@ -80,7 +80,7 @@ export function stepsOfPipeline(
   warnOfDrawnValues(list);
   for (const format of Object.values(pipeline.inputs)) {
     const isWritten = outputs.some(({ writer }) => writer === Reflect.get(format, "writer"));
-    const problem = isWritten ? undefined : unreadDateFormat(format);
+    const problem = isWritten ? undefined : unreadOptionOf(format);
     if (problem !== undefined) list.refuse(problem);
   }
   const isUnchanged = scalarsIn(params).every((value, index) => Object.is(value, before[index]));
