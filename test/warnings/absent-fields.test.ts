@@ -98,7 +98,7 @@ describe.each([
   ["the header of a CSV file", "csv", (): unknown => undefined],
   ["the rows of csv()", "csv", (): unknown => csv()],
   ["the footers of Parquet files", "parquet", (): unknown => parquet()],
-] as const)("a function's field is looked up in %s", (name, extension, format) => {
+] as const)("a function's field is looked up in %s", (_name, extension, format) => {
   const rows = async () =>
     from(
       await folderOf(extension, [{ nation: "Chile", n: 1 }], [{ nation: "Peru", n: 2 }]),
@@ -110,12 +110,7 @@ describe.each([
 
   it.each<(rows: Any) => Any>([
     (own) => own.map((row: Any) => ({ land: row.country })),
-    // The rows of csv() report reads themselves, which their copies cannot.
-    ...(name.endsWith("csv()")
-      ? []
-      : [
-          (own: Any) => own.withFields({ one: () => 1 }).filter(({ country, one }: Any) => country + one > 0),
-        ]),
+    (own) => own.withFields({ one: () => 1 }).filter(({ country, one }: Any) => country + one > 0),
     (own) =>
       own.groupBy({ land: (row: Any) => String(row.country) }, { n: sum((row: Any) => Number(row.n)) }),
     (own) => own.map((row: Any) => [row.nation, row.country].join("|")),
@@ -159,15 +154,17 @@ describe.each([
     expect(await warningsOf((await rows()).map(f))).toEqual([]);
   });
 
-  it("but a helper that may have a default gets only advice", async () => {
-    expect(await warningsOf((await rows()).map((row: Any) => [tidy(row.country)]))).toEqual([
-      expect.stringMatching(/^FIELD_UNCHECKED /),
-    ]);
+  it("unless a helper has a default, but unknown code gets advice", async () => {
+    const codesOf = async (f: (row: Any) => unknown) => (await savedRows((await rows()).map(f))).codes;
+    const unknown = tidy.bind(undefined);
+    expect(await codesOf((row) => [tidy(row.country)])).toEqual([]);
+    expect(await codesOf((row) => [unknown(row.country)])).toEqual(["FIELD_UNCHECKED"]);
   });
 
-  it("and so does a lookup, unless the name resembles another", async () => {
+  it("unless what it looks up has a default, and the name resembles no other", async () => {
     const codesOf = async (f: (row: Any) => unknown) => (await savedRows((await rows()).map(f))).codes;
-    expect(await codesOf((row) => (defaults as Any)[row.country] ?? 0)).toEqual(["FIELD_UNCHECKED"]);
+    expect(await codesOf((row) => (defaults as Any)[row.country] ?? 0)).toEqual([]);
+    expect(await codesOf((row) => row.n * (defaults as Any)[row.country])).toEqual(["FIELD_MISSING"]);
     expect(await codesOf((row) => (defaults as Any)[row.natoin] ?? 0)).toEqual(["FIELD_MISSING"]);
   });
 
@@ -222,7 +219,7 @@ it("a file that is split among tasks is judged with the other files", async () =
       job,
       `import { csv, from } from "fanfold"; export default from(${JSON.stringify(dir)}, csv({ fields: { id: "int32", ${name}: "string?" } }));`,
     );
-    const run = await fanfold.runJob(job, { out: join(dir, `../${name}`), workers: 1, splitBytes: 4096 });
+    const run = await fanfold.runJob(job, { out: join(dir, `../${name}`), workers: 1, splitBytes: 4096, failOnWarnings: false });
     outcomes.push((await run.result().finally(() => run.close())).warningCodes ?? []);
   }
   expect(outcomes).toEqual([[], ["COLUMN_MISSING"]]);

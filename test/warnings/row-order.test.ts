@@ -59,7 +59,7 @@ const texts = (rows: Row[]) => rows.map((row) => JSON.stringify(Object.entries(r
 describe.each([
   ["a script", inScript],
   ["a job", inJob],
-] as const)("in %s,", (place, run) => {
+] as const)("in %s,", (_place, run) => {
   it("rows that differ from those of a plain interpreter have a warning", async () => {
     const pairs = fc.array(fc.tuple(fc.nat(2), fc.nat(2)), { minLength: 6, maxLength: 20 });
     const names = fc.array(fc.constantFrom(...Object.keys(middles)), { maxLength: 3 });
@@ -167,12 +167,32 @@ describe.each([
     expect((await run(plan, sales, shops)).codes).toEqual([]);
   });
 
-  const lucky = place === "a script" ? "ORDER_UNDEFINED" : "ORDER_LOST";
+  it.each<[string, Plan, (rows: Row[]) => Row[]]>([
+    ["distinctOn", (rows) => rows.distinctOn("item"), (rows) => firstOfEach(rows, (row) => row["item"])],
+    ["distinct and a limit", (rows) => rows.distinct().limit(5), (rows) => rows.slice(0, 5)],
+    [
+      "two joins",
+      (rows, others) => rows.joinOn(others, "shop").joinOn(others, "shop", "left"),
+      (rows) => rows,
+    ],
+    [
+      "a limit and a join",
+      (rows, others) => rows.limit(7).joinOn(others, "shop"),
+      (rows) => rows.slice(0, 7),
+    ],
+    ["a window", (rows) => rows.window({ by: "shop", order: "at" }, { n: rowNumber() }), (rows) => rows],
+    ["a grouping by its field", (rows) => rows.groupBy("at", { n: count() }), (rows) => rows],
+  ])("a sort lasts through %s, although its field is then dropped", async (_name, plan, expected) => {
+    const steps: Plan = (rows, others) => plan(rows.orderBy("-at"), others).map((row: Row) => row["at"]);
+    const all = expected(sorted(sales as Any, -1));
+    expect(await run(steps, sales, shops)).toMatchObject({ rows: all.map((row) => row["at"]), codes: [] });
+  });
+
   it.each<[string, string, Plan]>([
     [
       "a limit after a sort that is undone",
       "ORDER_LOST",
-      (rows) => rows.orderBy("-at").distinctOn("item").limit(2),
+      (rows) => rows.orderBy("-at").drop("at").distinctOn("item").limit(2),
     ],
     [
       "a differing field that a later filter reads",
@@ -186,17 +206,18 @@ describe.each([
     ],
     [
       "a limit after a join",
-      "ORDER_UNDEFINED",
-      (rows, others) => rows.orderBy("-at").joinOn(others, "shop").limit(2),
+      "ORDER_LOST",
+      (rows, others) => rows.orderBy("-at").drop("at").joinOn(others, "shop").limit(2),
     ],
     [
       "lists of rows that were sorted",
-      "ORDER_UNDEFINED",
+      "ORDER_LOST",
       (rows) =>
         rows
           .orderBy("-at")
+          .drop("at")
           .distinct()
-          .groupBy("shop", { all: collect("at") }),
+          .groupBy("shop", { all: collect("item") }),
     ],
     [
       "a whole group of a window",
@@ -205,7 +226,7 @@ describe.each([
     ],
     [
       "a second grouping",
-      lucky,
+      "ORDER_LOST",
       (rows) => rows.groupBy(["shop", "at"], {}).groupBy("shop", pivot("shop", [1], last("at"))),
     ],
     [

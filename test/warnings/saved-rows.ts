@@ -6,7 +6,10 @@ import { tempFolder } from "../harness/fanfold-process.js";
 /** Runs a chain as a script, and returns its rows, the codes of its warnings, and each code with its text. */
 export async function savedRows(chain: Rows<unknown>) {
   const path = join(tempFolder(), "out.jsonl");
-  const { warnings, warningCodes: codes = [] } = await chain.save(path, { onWarning() {} });
+  const { warnings, warningCodes: codes = [] } = await chain.save(path, {
+    failOnWarnings: false,
+    onWarning() {},
+  });
   const rows = readFileSync(path, "utf8")
     .split("\n")
     .filter(Boolean)

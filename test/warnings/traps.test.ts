@@ -39,7 +39,7 @@ const traps = [
     ".map((row) => ({ ...row, year: Number(row.year) })).filter((row) => [2023, 2024].includes(row.year))",
   ],
   [
-    "BIGINT_AS_NUMBER",
+    "DATA_UNUSUAL",
     ".map(({ sold, year }) => { const share = sold / year; return { share }; })",
     ".map(({ sold, year }) => { const share = Number(sold) / Number(year); return { share }; })",
   ],
@@ -81,9 +81,10 @@ afterAll(async () => {
   await cluster.close();
 });
 
+const fields = { year: "bigint", sold: "bigint", day: "date", Age: "int32" } as const;
+
 async function table(): Promise<string> {
   const path = join(tempFolder(), "people.parquet");
-  const fields = { year: "bigint", sold: "bigint", day: "date", Age: "int32" } as const;
   const row = { year: 2024n, sold: 7n, day: new Date("2024-03-04"), Age: 30 };
   await fanfold.from([row]).save(path, fanfold.parquet({ fields }));
   return path;
@@ -96,16 +97,23 @@ describe.each(Object.entries(tools))("after %s", (tool, compile) => {
   async function codesInScript(steps: string): Promise<readonly string[]> {
     const code = compile(`globalThis.steps = (rows) => rows${steps};`).replace(/export ?\{\};?/, "");
     onTestFinished(() => void Reflect.deleteProperty(globalThis, "steps"));
-    const chain = new Function(`${code};\nreturn globalThis.steps;`)()(fanfold.from(await table()));
-    return (await chain.save(join(tempFolder(), "out.jsonl"), { onWarning() {} })).warningCodes;
+    const chain = new Function(`${code};\nreturn globalThis.steps;`)()(
+      fanfold.from(await table(), fanfold.parquet({ fields })),
+    );
+    return (await chain.save(join(tempFolder(), "out.jsonl"), { failOnWarnings: false, onWarning() {} }))
+      .warningCodes;
   }
 
   async function codesInJob(steps: string, top = ""): Promise<readonly string[]> {
     const dir = tempFolder();
-    const source = `import { from } from "fanfold"; ${top}
-      export default from(${JSON.stringify(await table())})${steps};`;
+    const source = `import { from, parquet } from "fanfold"; ${top}
+      export default from(${JSON.stringify(await table())}, parquet({ fields: ${JSON.stringify(fields)} }))${steps};`;
     writeFileSync(join(dir, "job.mjs"), compile(source));
-    const run = await fanfold.runJob(join(dir, "job.mjs"), { cluster, out: join(dir, "out") });
+    const run = await fanfold.runJob(join(dir, "job.mjs"), {
+      cluster,
+      out: join(dir, "out"),
+      failOnWarnings: false,
+    });
     return (await run.result().finally(() => run.close())).warningCodes ?? [];
   }
 
@@ -157,14 +165,15 @@ describe.each(Object.entries(tools))("after %s", (tool, compile) => {
 
 it("follows the types through a sum and an async step", async () => {
   const codesOf = async (rows: fanfold.Rows<unknown>) =>
-    (await rows.save(join(tempFolder(), "out.jsonl"), { onWarning() {} })).warningCodes;
-  const rows = fanfold.from(await table());
+    (await rows.save(join(tempFolder(), "out.jsonl"), { failOnWarnings: false, onWarning() {} }))
+      .warningCodes;
+  const rows = fanfold.from(await table(), fanfold.parquet({ fields }));
   const sums = rows.groupBy("Age", {
     sold: fanfold.sum("sold"),
     years: fanfold.sum("year"),
     n: fanfold.count(),
   });
-  expect(await codesOf(sums.map(({ sold, years }) => sold / years))).toEqual(["BIGINT_AS_NUMBER"]);
+  expect(await codesOf(sums.map(({ sold, years }) => sold / years))).toEqual(["DATA_UNUSUAL"]);
   expect(await codesOf(sums.filter(({ n }) => n === 1))).toEqual([]);
   const labelled = rows.mapAsync("label", async (row) => ({ ...row, label: await Promise.resolve(1) }));
   expect(await codesOf(labelled.map((row) => Object(row).Age + Object(row).label))).toEqual([]);
@@ -183,7 +192,9 @@ it.each<[string[], (row: { day: Temporal.PlainDate; end: Temporal.PlainDate }) =
   const path = join(tempFolder(), "days.csv");
   writeFileSync(path, "day,end\n2024-03-04,2024-03-04\n");
   const rows = fanfold.from(path, fanfold.csv({ fields: { day: "plain_date", end: "plain_date" } }));
-  const saved = await rows.filter(test).save(join(tempFolder(), "out.jsonl"), { onWarning() {} });
+  const saved = await rows
+    .filter(test)
+    .save(join(tempFolder(), "out.jsonl"), { failOnWarnings: false, onWarning() {} });
   expect(saved.warningCodes).toEqual(codes);
   for (const text of saved.warnings) expect(text).toContain("equals(");
 });

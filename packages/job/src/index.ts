@@ -108,6 +108,7 @@ export {
 } from "./errors/fanfold-error.js";
 export {
   errorOfStage,
+  fieldAdvice,
   fieldsShownMax,
   nearestField,
   noSuchField,

@@ -1,4 +1,5 @@
 /** Finds the functions that compare an exact time with a `Date`, which JavaScript does as if both were milliseconds. */
+
 import { declaredColumnsOf, isDateType, isExactTime } from "@fanfold/job";
 import { atSite } from "./call-site.js";
 import { typesOfAll } from "./column-types.js";
@@ -7,12 +8,12 @@ import { type FieldUses, rightField } from "./effects/field-uses.js";
 import { type ColumnTypes, isAssumed } from "./field-types.js";
 import type { PipelineSteps, Step } from "./pipeline-steps.js";
 import { shown } from "./schema.js";
+import { subjectOf } from "./step-lines.js";
 import { kindOf } from "./steps/known-steps.js";
 import { rowFunctionsOf } from "./traced-rows.js";
-import { subjectOf } from "./traps.js";
 
 /** A variable may hold the field or a `Date` that is made from it, so after any other use the operands are unknown. */
-const plainUse = /^(?:<|===?|\?\?|omit|result|tested result)$/;
+const plainUse = /^(?:<|===?|\?\?|omit|returned|result|tested result)$/;
 
 export interface ComparedUnit {
   readonly step: number;

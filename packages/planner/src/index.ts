@@ -26,10 +26,10 @@ export { checkRounds } from "./check-rounds.js";
 export { columnsOfStep, typesOfAll } from "./column-types.js";
 export { type ComparedUnit, unitsToProbe } from "./compared-units.js";
 export type { Effects } from "./effects/effects.js";
-export { rightField } from "./effects/field-uses.js";
-export { codeOf, noteBundle } from "./effects/job-code.js";
+export { literalOf, pathOf, rightField } from "./effects/field-uses.js";
+export { codeOf, findHelpersWith, type Helpers, noteBundle } from "./effects/job-code.js";
+export { arrayInputs, namedRowsMax, namesOf, valuesAt } from "./field-origins.js";
 export { type Fingerprint, fingerprintsOf, plainText, shapeOf } from "./fingerprint.js";
-export { fieldAdvice } from "./missing-fields.js";
 export { fieldsWithConstants, needsIdentity } from "./needs-identity.js";
 export { isPersisted, nameOf, type PipelineSteps, type Step, type StepOutput } from "./pipeline-steps.js";
 export { planOf } from "./plan-of.js";
@@ -65,7 +65,7 @@ export { type OuterPath, type OuterUses, outerUsesOf } from "./source/outer-uses
 export { foldedChain, type StageWork, workOf } from "./stage-work.js";
 export type { PlanHints } from "./step-graph.js";
 export type { RowFacts, SideSteps, SideValues } from "./step-kind.js";
-export { warningWithLine, withStepLine } from "./step-lines.js";
+export { aboutStep, warningWithLine, withStepLine } from "./step-lines.js";
 export type { Distance } from "./step-options.js";
 export { clashOf, isFilter, keepsUnmatched } from "./steps/join-on.js";
 export { functionsOf, kindOf, type StepOf, sidesOf, usedBy } from "./steps/known-steps.js";
@@ -81,4 +81,12 @@ export {
   type YearCheck,
   yearChecksOf,
 } from "./time-units.js";
-export { type ColumnNeeds, columnNeeds, comparedFields, type Trap, trapsOf } from "./traps.js";
+export {
+  type ColumnNeeds,
+  columnNeeds,
+  columnNeedsOfJob,
+  type FieldRead,
+  type Traps,
+  textOfRead,
+  trapsOf,
+} from "./traps.js";

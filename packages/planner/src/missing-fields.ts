@@ -1,54 +1,94 @@
-/** Judges a function's reads of fields that its rows lack. A warning that stops a run needs evidence of a mistake. */
-import { fieldsShownMax, fieldsTakenBy, nearestField, type Warning, type WarningCode } from "@fanfold/job";
+/** Judges a function's reads of fields that no row has. Such a read stops the run, unless the function allows for it. */
+import {
+  aggregatorOfField,
+  fieldAdvice,
+  fieldsTakenBy,
+  nearestField,
+  partsWithin,
+  type WarningCode,
+} from "@fanfold/job";
 import { noDecisions } from "./decisions.js";
-import { type FieldUse, type FieldUses, rightField } from "./effects/field-uses.js";
-import type { PipelineSteps } from "./pipeline-steps.js";
+import { type FieldUse, type FieldUses, pathOf } from "./effects/field-uses.js";
+import type { PipelineSteps, Step } from "./pipeline-steps.js";
 import { shown } from "./schema.js";
 import { TopFunctions } from "./source/syntax-tree.js";
 import { kindOf } from "./steps/known-steps.js";
-import { rowFunctionsOf, type TracedRows, tracedRows } from "./traced-rows.js";
+import { rowFunctionsOf, tracedRows } from "./traced-rows.js";
+import { type UserFunction, unwrapped } from "./user-function.js";
 
-interface MissingField extends Warning {
-  readonly field?: string;
-  readonly source?: number;
-  readonly when?: "absent";
-  readonly codeAmong?: (names: readonly string[]) => WarningCode | undefined;
-}
-
-/** The uses that turn a missing value into a wrong one. */
-const needsValue = /^(?:[-+*/%<&|^]|\*\*|<<|>>>?|===?|convert|result)$/;
+/** `unknown`: the value goes to code that may have a default for it. */
+export type Need = "needed" | "unknown" | "allowed";
 
 /** Compilers turn a default into a comparison with undefined. */
-const isTest = ({ operation, operand }: FieldUse): boolean =>
+export const isTest = ({ operation, operand }: FieldUse): boolean =>
   /^(?:typeof|instanceof|\?\?)$/.test(operation) || (operation.startsWith("==") && !operand);
+
+/** @param isPredicate whether only the truth of the result counts, so that `(row) => row.error` is a test */
+export function needOf(field: string, { uses }: FieldUses, isPredicate = false): Need {
+  const own = uses.filter((use) => use.field === field);
+  const operations = own.map(({ operation }) => operation);
+  if (own.some(isTest) || operations.includes("tested result") || String(operations) === "omit")
+    return "allowed";
+  if (isPredicate && operations.includes("returned")) return "allowed";
+  return operations.some((each) => each !== "call") ? "needed" : "unknown";
+}
+
+export function isPredicateOf(step: Step, f: UserFunction): boolean {
+  if (step.type === "withFields")
+    return step.runs.some(
+      (run, n) => unwrapped(run).includes(f) && aggregatorOfField(step.fields[n]!) === "count",
+    );
+  const parts = (kindOf(step).aggregators?.(step) ?? []).flatMap((by) => partsWithin(by));
+  return (
+    /^(?:filter|split|check)$/.test(step.type) || parts.some(({ of, by }) => of === f && by.kind === "count")
+  );
+}
 
 const plain = (name: string): string => name.toLowerCase().replace(/[\s_-]/g, "");
 
-export function missingFields(
-  { reads, uses, row }: FieldUses,
-  { names, mayHaveLateFields, source }: TracedRows,
-  isShared: (field: string) => boolean,
-): readonly MissingField[] {
-  if (names === undefined || !row.isComplete) return [];
-  return [...reads].flatMap((field) => {
-    if (names.has(field) || field.replace(rightField(""), "") in {} || field === "toJSON") return [];
-    const own = uses.filter((use) => use.field === field);
-    const codeAmong = (all: readonly string[]): WarningCode | undefined => {
-      const near = nearestField(field, all);
-      if (near !== undefined && reads.has(near)) return undefined;
-      if (near !== undefined && plain(near) === plain(field)) return "FIELD_MISSING";
-      if (mayHaveLateFields || own.some(isTest) || isShared(field)) return undefined;
-      if (near !== undefined) return "FIELD_MISSING";
-      const operations = own.map(({ operation }) => operation);
-      if (operations.includes("tested result") || String(operations) === "omit") return undefined;
-      return operations.some((each) => needsValue.test(each)) ? "FIELD_MISSING" : "FIELD_UNCHECKED";
-    };
-    const text = `reads the field ${shown(field)}, which its rows lack.`;
-    if (source !== undefined)
-      return { code: "FIELD_MISSING", text, field, source, when: "absent", codeAmong };
-    const code = codeAmong([...names]);
-    return code === undefined ? [] : { code, text: `${text} ${fieldAdvice(field, [...names])}` };
-  });
+/**
+ * Returns the name that a function probably meant. With a default, an optional field may well resemble another, as `address2` does
+ * `address1`, so the likeness must be greater.
+ */
+export function meantField(
+  field: string,
+  names: readonly string[],
+  {
+    need,
+    reads,
+    prefixes,
+  }: { readonly need: Need; readonly reads: ReadonlySet<string>; readonly prefixes: readonly string[] },
+): string | undefined {
+  const name = pathOf(field).at(-1)!;
+  const near =
+    nearestField(name, names) ?? names.find((each) => prefixes.some((prefix) => prefix + each === name));
+  if (near === undefined || need === "needed") return near;
+  if ([...reads].some((each) => pathOf(each).at(-1) === near)) return undefined;
+  const letters = (text: string): string => text.replace(/\d/g, "");
+  const isLike = name.length > 4 && letters(name) !== letters(near);
+  return plain(name) === plain(near) || isLike ? near : undefined;
+}
+
+export function shownField(field: string): string {
+  return shown(pathOf(field).reduce((text, name) => (name === "" ? `${text}[]` : `${text}.${name}`)));
+}
+
+export function lackText(field: string): string {
+  return `reads the field ${shownField(field)}, which its rows lack.`;
+}
+
+/** Judges a read among rows that have exactly these fields. */
+export function lackAmong(
+  field: string,
+  names: readonly string[],
+  use: Parameters<typeof meantField>[2],
+): { readonly code: WarningCode; readonly text: string } | undefined {
+  const meant = meantField(field, names, use);
+  if (meant === undefined && use.need === "allowed") return undefined;
+  const code = meant !== undefined || use.need === "needed" ? "FIELD_MISSING" : "FIELD_UNCHECKED";
+  const isPrefixed = use.prefixes.some((prefix) => prefix + meant === field);
+  const reason = isPrefixed ? " A prefix renames only the fields that both sides of its join have." : "";
+  return { code, text: `${lackText(field)}${reason} ${fieldAdvice(names, meant)}` };
 }
 
 /** See `ColumnNeeds`. */
@@ -73,7 +113,7 @@ export function allowsAbsence(pipeline: PipelineSteps, field: string): boolean {
     return [
       ...[...(read ?? [])].filter((name) => names.includes(name)).map(() => false),
       ...functions
-        .flatMap((f) => pipeline.code.usesOf(f) ?? [])
+        .flatMap((f) => pipeline.code.checked(f).usesOf(f) ?? [])
         .filter(({ reads }) => names.some((name) => reads.has(name)))
         .map(({ uses }) => uses.some((use) => isTest(use) && names.includes(use.field))),
     ];
@@ -81,10 +121,4 @@ export function allowsAbsence(pipeline: PipelineSteps, field: string): boolean {
   return (
     tests.length > 0 && !tests.includes(false) && pipeline.outputs.every(({ of }) => namesAt(of).length === 0)
   );
-}
-
-export function fieldAdvice(field: string, names: readonly string[]): string {
-  const near = nearestField(field, names);
-  if (near !== undefined) return `Did you mean ${shown(near)}?`;
-  return `They have ${names.slice(0, fieldsShownMax).map(shown).join(", ")}${names.length > fieldsShownMax ? ", …" : "."}`;
 }

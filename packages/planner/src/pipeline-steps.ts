@@ -52,6 +52,8 @@ export interface PipelineSteps {
   /** The steps whose results one round of a loop passes to the next. */
   readonly rounds: readonly number[];
   readonly code: JobCode;
+  /** The values of the option `prefix` of all joins. */
+  readonly prefixes?: readonly string[];
   /**
    * Set for a chain in the calling process, whose functions may have state. Each stage has one task, so sorts need no
    * sample, and no function is called twice for a row.

@@ -17,8 +17,8 @@ export function planWarnings(
     ({ source, field, text }) =>
       text !== "" && (field === undefined || columnsOf?.(source!)?.includes(field) !== false),
   );
-  const traps = trapsOf(pipeline).flatMap(({ warning, when, step }) =>
-    when === "always" ? warningWithLine(pipeline, warning, step) : [],
-  );
-  return [...relevant.map(({ code, text }) => warningWithLine(pipeline, { code, text })), ...traps];
+  return [
+    ...relevant.map(({ code, text }) => warningWithLine(pipeline, { code, text })),
+    ...trapsOf(pipeline).warnings,
+  ];
 }

@@ -59,8 +59,6 @@ export interface LostOrder {
   readonly lostBy: Step;
   /** The sort that the rows had before, unless a `limit` has used it. */
   readonly sort?: Step | undefined;
-  /** Whether the rows may come in the expected order all the same. */
-  readonly maySurvive: boolean;
 }
 
 export function rowOrders({ steps, runsOnce = false }: PipelineSteps): readonly RowOrder[] {
@@ -85,15 +83,10 @@ export function lossWithin(order: RowOrder, keys: readonly string[]): LostOrder 
 
 function orderAfter(step: Step, given: readonly RowOrder[], runsOnce: boolean): RowOrder {
   const [before = { type: "defined" }] = given;
-  const lost = (maySurvive: boolean): RowOrder & LostOrder => ({
-    type: "none",
-    lostBy: step,
-    sort: before.sort,
-    maySurvive,
-  });
-  const inGroups = (keys: readonly string[], isSorted: boolean, maySurvive: boolean): RowOrder => {
+  const lost = { type: "none", lostBy: step, sort: before.sort } as const;
+  const inGroups = (keys: readonly string[], isSorted: boolean): RowOrder => {
     if (!isSorted && (keys.length === 0 || lossWithin(before, keys))) return before;
-    return keys.length === 0 ? { type: "defined" } : { ...lost(maySurvive), type: "groups", keys };
+    return keys.length === 0 ? { type: "defined" } : { ...lost, type: "groups", keys };
   };
   switch (step.type) {
     case "input":
@@ -106,24 +99,20 @@ function orderAfter(step: Step, given: readonly RowOrder[], runsOnce: boolean): 
     case "limit":
       return { ...before, sort: undefined };
     case "distinct":
-      return lost(false);
-    // The one task of a script gives the groups in the order of their keys.
-    case "groupBy":
-      return step.fields.length === 0 ? { type: "defined" } : lost(runsOnce);
     case "reduce":
-      return lost(runsOnce);
-    // The sides follow each other in a script, and in a job while each has one task.
+      return lost;
+    case "groupBy":
+      return step.fields.length === 0 ? { type: "defined" } : lost;
+    // The sides follow each other in a script.
     case "union":
-      return runsOnce ? (given.find(({ type }) => type !== "defined") ?? { type: "defined" }) : lost(true);
-    // Later groups may follow from these without naming their keys, as a customer's name does from the id.
+      return runsOnce ? (given.find(({ type }) => type !== "defined") ?? { type: "defined" }) : lost;
     case "window":
     case "distinctOn":
-      return inGroups(step.by, step.order.length > 0, before.sort === undefined);
+      return inGroups(step.by, step.order.length > 0);
     case "joinAsOf":
-      return inGroups(step.by, true, before.sort === undefined);
-    // A broadcast join keeps the order of its larger side.
+      return inGroups(step.by, true);
     case "joinOn":
-      return inGroups(step.left, false, step.kind !== "full");
+      return inGroups(step.left, false);
     case "rename":
       return before.type === "groups"
         ? { ...before, keys: before.keys.map((key) => step.names[step.fields.indexOf(key)] ?? key) }

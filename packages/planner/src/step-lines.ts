@@ -10,8 +10,32 @@ type Steps = Pick<PipelineSteps, "steps" | "sites">;
 
 const beforeName = /^(?:The (?:step|function of|broadcast side of) )?(?=")/;
 
+const numbered = /^(\w+)\(\) number (\d+)/;
+
+function stepsOfType(steps: Steps["steps"], type: string): readonly number[] {
+  return steps.flatMap((step, id) => (step.type === type && (step.round?.number ?? 1) === 1 ? id : []));
+}
+
+/** Returns the words with which a message about a step begins. The functions of aggregators may be in a step of their own. */
+export function subjectOf(step: Step): string {
+  if (step.type === "withFields" && step.hoistedFor !== undefined) return "A function";
+  return "name" in step ? `The step "${String(step.name).replace(/#\d+/g, "")}"` : `${step.type}()`;
+}
+
+/** Puts the step and its line before a text. A worker knows no lines, so it names the step such that its client finds the line. */
+export function aboutStep({ steps, sites }: Steps, id: number, text: string): string {
+  const step = steps[id]!;
+  if (sites?.[id]?.line !== undefined) return atSite(sites[id], `${subjectOf(step)} ${text}`);
+  const isHoisted = step.type === "withFields" && step.hoistedFor !== undefined;
+  if (isHoisted || "name" in step) return `${subjectOf(isHoisted ? steps[id + 1]! : step)} ${text}`;
+  const same = stepsOfType(steps, step.type);
+  return `${subjectOf(step)} ${same.length > 1 && same.includes(id) ? `number ${same.indexOf(id) + 1} ` : ""}${text}`;
+}
+
 /** Returns the call that added the step with which a message begins; undefined if that could be one of several. */
 export function siteOfStepIn({ steps, sites = [] }: Steps, message: string): CallSite | undefined {
+  const [, type, number] = numbered.exec(message) ?? [];
+  if (type !== undefined) return sites[stepsOfType(steps, type)[Number(number) - 1] ?? -1];
   const lead = beforeName.exec(message)?.[0];
   const isMeant = (step: Step): boolean => {
     const name = nameOf(step);

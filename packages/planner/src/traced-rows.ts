@@ -2,14 +2,7 @@
  * Follows the fields of the inputs through all steps, by the analysis of their functions. The result is likely, but not certain,
  * so it serves only warnings.
  */
-import {
-  type GuessedSpec,
-  type InputSpec,
-  isComposition,
-  partsOf,
-  partsWithin,
-  type ReaderSpec,
-} from "@fanfold/job";
+import { type GuessedSpec, type GuessOptions, isComposition, partsOf, partsWithin } from "@fanfold/job";
 import type { Origins } from "./effects/field-uses.js";
 import { type FieldType, sameTypes } from "./field-types.js";
 import type { PipelineSteps, Step } from "./pipeline-steps.js";
@@ -21,9 +14,8 @@ export interface TracedType extends FieldType {
   readonly origin?: {
     readonly field: string;
     readonly reader: string;
+    /** Set if the type of the field is guessed. */
     readonly guess: GuessedSpec | undefined;
-    /** Whether the guess has read numbers or dates as text. */
-    readonly isText: boolean;
   };
 }
 
@@ -32,8 +24,6 @@ export interface TracedRows {
   /** All fields, if they are known. */
   readonly names: ReadonlySet<string> | undefined;
   readonly mayHaveLateFields: boolean;
-  /** Set if the rows also have the columns of this input, which only its files tell. */
-  readonly source?: number | undefined;
 }
 
 const takingRows: readonly Step["type"][] = [
@@ -75,16 +65,11 @@ const unknown: TracedRows = { types: new Map(), names: undefined, mayHaveLateFie
 function rowsOf(step: Step, given: readonly TracedRows[], pipeline: PipelineSteps): TracedRows {
   const [kind, { steps, sources, code }] = [kindOf(step), pipeline];
   const isKnown = given.some(({ types, names }) => types.size > 0 || names !== undefined);
-  const uses = isKnown ? rowFunctionsOf(step).map((f) => code.usesOf(f)) : [];
+  const uses = isKnown ? rowFunctionsOf(step).map((f) => code.checked(f).usesOf(f)) : [];
   const changed = given.map((rows) => uses.reduce((before, each) => after(before, each?.row), rows));
   if (step.type === "map" || (step.type === "mapAsync" && step.policy.onError === undefined))
     return after(changed[0]!, uses[0]?.result);
   if (step.type === "results") return given[0]!;
-  if (step.type === "input" && !step.withPath) {
-    const { reader } = sources[step.source]!;
-    if (hasOwnSchemas(reader))
-      return { ...unknown, names: new Set(reader.folders?.names), source: step.source };
-  }
   const place = { schema: step.schema, inputs: kind.inputs(step).map((input) => steps[input]!), sources };
   const entries = new Map(
     kind.types?.(
@@ -116,25 +101,18 @@ function rowsOf(step: Step, given: readonly TracedRows[], pipeline: PipelineStep
     types,
     names: names && new Set(names),
     mayHaveLateFields: step.mayHaveLateFields === true || (Boolean(added) && changed[0]!.mayHaveLateFields),
-    source: added ? changed[0]!.source : undefined,
   };
-}
-
-export function hasOwnSchemas(reader: InputSpec): reader is ReaderSpec {
-  if (reader.kind === "csv") return !reader.fields && !reader.givesCells;
-  return (reader.kind === "parquet" || reader.kind === "arrow") && !reader.fields && !reader.table;
 }
 
 function originOf(
   source: number,
   field: string,
-  { sources, warnings }: PipelineSteps,
+  { sources }: PipelineSteps,
 ): NonNullable<TracedType["origin"]> {
   const { reader } = sources[source]!;
-  const isText = warnings.some(
-    (each) => each.code === "READ_AS_TEXT" && each.source === source && each.field === field,
-  );
-  return { field, reader: reader.kind, guess: "guessed" in reader ? reader.guessed : undefined, isText };
+  const guess = "guessed" in reader ? reader.guessed : undefined;
+  const isDeclared = Object.hasOwn((guess?.given as GuessOptions | undefined)?.fields ?? {}, field);
+  return { field, reader: reader.kind, guess: isDeclared ? undefined : guess };
 }
 
 function after(rows: TracedRows, origins: Origins | undefined): TracedRows {
@@ -151,6 +129,5 @@ function after(rows: TracedRows, origins: Origins | undefined): TracedRows {
     types,
     names: isComplete && kept ? new Set([...kept, ...fields.keys()]) : undefined,
     mayHaveLateFields: keepsOthers && rows.mayHaveLateFields,
-    source: keepsOthers ? rows.source : undefined,
   };
 }

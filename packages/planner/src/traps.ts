@@ -1,340 +1,222 @@
-/**
- * Finds the mistakes in users' functions that JavaScript accepts in silence, from what the analysis says each function does
- * with a field, and from the type that the field has there.
- */
-import {
-  decimalDigitsMax,
-  guessCall,
-  isDateType,
-  type Warning,
-  type WarningCode,
-  withGuessCalls,
-} from "@fanfold/job";
+/** Finds the mistakes in users' functions that JavaScript accepts in silence, and lists what the tasks must watch for the rest. */
+
+import { fieldAdvice, nearestField, type Warning, type WarningCode } from "@fanfold/job";
+import { atSite } from "./call-site.js";
 import { cannot } from "./effects/effects.js";
-import { type FieldUse, type FieldUses, rightField } from "./effects/field-uses.js";
-import { allowsAbsence, fieldAdvice, missingFields } from "./missing-fields.js";
+import { type FieldUses, pathOf, rightField } from "./effects/field-uses.js";
+import { type Absence, absenceOf } from "./field-origins.js";
+import {
+  allowsAbsence,
+  isPredicateOf,
+  lackAmong,
+  lackText,
+  meantField,
+  type Need,
+  needOf,
+} from "./missing-fields.js";
 import type { PipelineSteps, Step, StepOutput } from "./pipeline-steps.js";
 import { shown } from "./schema.js";
-import { functionsOf, kindOf } from "./steps/known-steps.js";
-import {
-  hasOwnSchemas,
-  rowFunctionsOf,
-  type TracedRows,
-  type TracedType,
-  tracedRows,
-} from "./traced-rows.js";
-import { type UserFunction, unwrapped } from "./user-function.js";
+import { fieldsReturnedBy } from "./source/function-fields.js";
+import { aboutStep } from "./step-lines.js";
+import { kindOf } from "./steps/known-steps.js";
+import { orderTrap } from "./text-order.js";
+import { rowFunctionsOf, type TracedRows, tracedRows } from "./traced-rows.js";
+import type { UserFunction } from "./user-function.js";
+import { isDeclaredText, type ValueTrap, valueTraps } from "./value-traps.js";
 
-export interface Trap {
+interface Placed {
   readonly step: number;
-  readonly field?: string;
-  readonly warning: Warning;
-  /**
-   * `probed`: only if a task finds that the type of the field has dropped a row.
-   * `absent`: only if no file of the input `source` has the field. `objects`: only if a task finds objects in both fields.
-   */
-  readonly when: "always" | "probed" | "absent" | "objects";
-  readonly source?: number | undefined;
-  readonly other?: string | undefined;
-  /** For `absent`: returns the code that is due, if any, given the columns of a file. */
-  readonly codeAmong?: (names: readonly string[]) => WarningCode | undefined;
+  /** The step whose rows are watched. It is `step` itself for the pairs of a join's condition. */
+  readonly of: number;
+  /** Set if the trap may call this function again. */
+  readonly f?: UserFunction | undefined;
 }
 
-interface Found {
-  readonly use: FieldUse;
-  readonly type: TracedType;
-  readonly rows: TracedRows;
-  /** All uses of this field in the function. */
-  readonly all: readonly FieldUse[];
-  /** Those of all fields. */
-  readonly uses: readonly FieldUse[];
+/** A function's read of a field that may be in no row. */
+export interface FieldRead extends Placed, Absence {
+  readonly field: string;
+  readonly need: Need;
+  /** Whether each row that reaches the step counts as a use of the field. */
+  readonly isCertain: boolean;
+  readonly isUnpacked: boolean;
+  meantAmong(names: readonly string[]): string | undefined;
 }
 
-interface Rule {
-  readonly code: WarningCode;
-  when(found: Found): Trap["when"] | false;
-  /** Continues a sentence whose subject is the step. */
-  text(field: string, found: Found): string;
+export interface Traps {
+  /** The mistakes that the plan proves. */
+  readonly warnings: Warning[];
+  readonly reads: FieldRead[];
+  readonly values: (ValueTrap & Placed)[];
 }
 
-const isBigint = (type: TracedType | undefined): boolean =>
-  type?.type === "bigint" && type.origin !== undefined && type.elements === undefined;
-const isObject = (type: TracedType | undefined): boolean =>
-  type !== undefined &&
-  type.nested?.kind !== "json" &&
-  Boolean(isDateType(type.type) || type.isDecimal || type.elements || type.nested);
-const mayBeObject = (type: TracedType | undefined): boolean =>
-  (type?.type ?? "any") === "any" || isObject(type);
-const asksValue =
-  /^(?:convert|call|-|\.(?:getTime|valueOf|equals|compare|to(?:ISOString|JSON|String)|every|join))$/;
-/** The comparisons with a text that are false in silence. For a Temporal value the others throw, and a day is `==` to its text. */
-const missesText = ({ type, isTemporal }: TracedType): RegExp =>
-  isTemporal ? /^===$/ : type === "date" ? /^(?:===|<)$/ : /^(?:===?|<)$/;
-const bigintAdvice = ({ type }: Found): string =>
-  type.origin?.reader === "parquet" && type.origin.guess
-    ? ", or read the file with from(path, parquet()), which gives numbers"
-    : "";
+const found = new WeakMap<PipelineSteps, Traps>();
 
-const rules: readonly Rule[] = [
-  {
-    code: "BIGINT_AS_NUMBER",
-    when: ({ use: { operation, operand }, type, all }) =>
-      isBigint(type) &&
-      operation === "===" &&
-      !all.some((other) => other.operand === "bigint") &&
-      (operand === "number" ? "always" : operand === "outer" && "probed"),
-    text: (field, found) =>
-      `compares ${field} with a number, but it is a bigint, which is never equal to one. Write 2024n for 2024, use Number()${bigintAdvice(found)}.`,
-  },
-  {
-    code: "BIGINT_AS_NUMBER",
-    when: ({ use: { operation, operand }, type, rows }) =>
-      isBigint(type) &&
-      operation === "/" &&
-      typeof operand === "object" &&
-      isBigint(rows.types.get(operand.field)) &&
-      "always",
-    text: (_field, found) => {
-      const fields = [found.use.field, (found.use.operand as { field: string }).field].sort().map(shown);
-      return `divides the bigints ${fields.join(" and ")}, which drops the fraction. Use Number() on both${bigintAdvice(found)}.`;
-    },
-  },
-  {
-    code: "DATE_AS_TEXT",
-    when: ({ use: { operation, operand }, type }) =>
-      isDateType(type.type) &&
-      type.elements === undefined &&
-      missesText(type).test(operation) &&
-      (operand === "date" ? "always" : operand === "outer" && "probed"),
-    text(field, { type: { type, isTemporal, origin } }) {
-      if (isTemporal)
-        return `compares ${field} with a text, but it is a Temporal.${type === "date" ? "PlainDate" : "Instant"}, which is never identical to one. Use equals(), which takes a text too.`;
-      const call =
-        origin?.guess &&
-        withGuessCalls(guessCall({ fields: { [origin.field]: "string?" } }), origin.guess.given);
-      return `compares ${field} with a text, but it is a Date, which is never equal to, before or after one. Compare it with a Date, as in >= new Date("2024-02-01")${call ? `, or read it as text with ${call}` : ""}`;
-    },
-  },
-  {
-    code: "OBJECTS_COMPARED",
-    when({ use: { field, operation, operand }, type, rows, uses }) {
-      const fields = [field, typeof operand === "object" && operand.field];
-      // A function that also asks for the value uses `===` as a shortcut, or for missing values.
-      const isAsked = uses.some((use) => fields.includes(use.field) && asksValue.test(use.operation));
-      if (!/^===?$/.test(operation) || isAsked) return false;
-      const types = typeof operand === "object" ? [type, rows.types.get(operand.field)] : [type];
-      if (!types.every(isObject))
-        return (
-          types.every(mayBeObject) &&
-          (types.length > 1 || operand === "object" || operand === "side") &&
-          "objects"
-        );
-      if (typeof operand === "object") return "always";
-      // The type of a sum includes the number 0, so TypeScript asks for that test.
-      const isSum = type.type.startsWith(`decimal(${decimalDigitsMax},`);
-      const isValue = (operand === "number" && !isSum) || (operand === "date" && type.isDecimal === true);
-      return (operand === "object" || operand === "side" || (isValue && operation === "===")) && "always";
-    },
-    text(field, { use: { field: own, operand }, type }) {
-      const fields =
-        typeof operand === "object" ? [own, operand.field].sort().map(shown).join(" with ") : field;
-      const [kind, advice] =
-        (type.elements ?? type.nested)
-          ? ["a list or an object", "Compare their parts"]
-          : type.isDecimal || type.isTemporal
-            ? [type.isDecimal ? "a Decimal" : "a Temporal value", "Use a.equals(b)"]
-            : [
-                isDateType(type.type) ? "a Date" : "an object, such as a Date,",
-                `Compare a.getTime() with b.getTime()${isDateType(type.type) ? "" : ", or use a.equals(b) for Temporal values"}`,
-              ];
-      return `compares ${fields} by identity, so even equal values differ: ${kind} is equal only to itself. ${advice}.`;
-    },
-  },
-  {
-    code: "TEXT_AS_NUMBER",
-    when: ({ use: { operation, operand }, type, all }) =>
-      type.origin?.isText === true &&
-      // A function that looks for the odd cells knows that they are text.
-      !all.some((other) => other.operand === "text" || other.operation.startsWith(".")) &&
-      // The other arithmetic operators convert a text.
-      ((/^(?:===|\+)$/.test(operation) && operand === "number") ||
-        (/^[+<]$/.test(operation) && typeof operand === "object")) &&
-      "always",
-    text: (field, { type }) => computesWithText(field, type),
-  },
-];
-
-function computesWithText(field: string, { origin }: TracedType): string {
-  return `computes with ${field}, which is read as text, so "980" is above "5440", and + joins its values. Convert it, or declare it with ${guessCall({ fields: { [origin!.field]: "number?" } })} and list its other cells in nulls.`;
+export function trapsOf(pipeline: PipelineSteps): Traps {
+  return found.getOrInsertComputed(pipeline, () => new Search(pipeline).traps);
 }
 
-const found = new WeakMap<PipelineSteps, readonly Trap[]>();
-
-export function trapsOf(pipeline: PipelineSteps): readonly Trap[] {
-  return found.getOrInsertComputed(pipeline, search);
+/** Returns the beginning of the message about a read. */
+export function textOfRead(pipeline: PipelineSteps, { step, field }: FieldRead): string {
+  return aboutStep(pipeline, step, lackText(field));
 }
 
-/** Spares most steps the analysis. */
-function mayCompare(f: UserFunction): boolean {
-  return /[=!]=/.test(String(f));
-}
-
-/** Returns the comparisons in a step's functions that are mistakes if their values are objects. */
-export function comparedFields(pipeline: PipelineSteps, id: number): readonly Trap[] {
-  if (!functionsOf(pipeline.steps[id]!).flatMap(unwrapped).some(mayCompare)) return [];
-  return trapsOf(pipeline).filter(({ step, when }) => step === id && when === "objects");
-}
-
-/** Tells a task what it means if its files lack a column. The functions are analyzed only when it asks. */
+/** Tells a task what it means if its files lack a column. */
 export interface ColumnNeeds {
-  /** Returns the reads of undeclared fields. */
-  reads(): readonly Trap[];
+  /** The reads that the columns of its files decide. */
+  readonly reads: readonly FieldRead[];
+  /** The step of the input. */
+  readonly of: number;
   /** Whether a declared field is read only by functions that test it or give it a default, and no output has it. */
   allowsAbsence(field: string): boolean;
+  /** Returns how the functions need a field that is not among `reads`. */
+  needOf(field: string): Need;
 }
 
-export function columnNeeds(pipeline: PipelineSteps, source: number): ColumnNeeds {
-  return {
-    reads: () =>
-      hasOwnSchemas(pipeline.sources[source]!.reader)
-        ? trapsOf(pipeline).filter((trap) => trap.when === "absent" && trap.source === source)
-        : [],
-    allowsAbsence: (field) => allowsAbsence(pipeline, field),
-  };
+export function columnNeeds(pipeline: PipelineSteps, of: number): ColumnNeeds {
+  const reads = trapsOf(pipeline).reads.filter(({ origins }) =>
+    origins.some((each) => each.of === of && each.hasColumns),
+  );
+  return { reads, of, allowsAbsence: (field) => allowsAbsence(pipeline, field), needOf: () => "unknown" };
 }
 
-function search(pipeline: PipelineSteps): readonly Trap[] {
-  const traced = tracedRows(pipeline);
-  const ofSteps = pipeline.steps.flatMap((step, id) => {
-    const rows = traced[kindOf(step).inputs(step)[0] ?? -1];
-    if (rows === undefined) return [];
-    const trap = (code: WarningCode, text: string, more?: Partial<Trap>): Trap => ({
-      step: id,
-      when: "always",
-      warning: { code, text: `${subjectOf(step)} ${text}` },
-      ...more,
-    });
-    const ofFunctions = rowFunctionsOf(step).flatMap((f) => {
-      const uses =
-        rows.types.size > 0 || rows.names || f.length > 1 || mayCompare(f)
-          ? pipeline.code.usesOf(f)
-          : undefined;
-      if (uses === undefined) return [];
-      const mayProbe = (): boolean =>
-        step.type === "filter" && cannot(pipeline.code.effectsOf(f, "all"), "acts", "modifies");
-      const ofTypes = trapsOfTypes(uses, rows).filter(({ when }) => when !== "probed" || mayProbe());
-      const hasSides = "side" in step && Object.keys(Object(step.side)).length > 0;
-      return [
-        ...ofTypes.map(({ code, text, ...more }) => trap(code, text, more)),
-        ...missingFields(uses, rows, (field) => isGivenElsewhere(f, field, pipeline, traced)).map(
-          ({ code, text, ...more }) => trap(code, text, more),
-        ),
-        ...(uses.countsSecond && !hasSides ? [trap("ARGUMENT_MISREAD", secondIsNoIndex)] : []),
-      ];
-    });
-    return [
-      ...ofFunctions,
-      ...trapsOfCondition(step, pipeline, traced).map(({ code, text, ...more }) => trap(code, text, more)),
-      ...orderedTexts(step, pipeline, traced).map((text) => trap("TEXT_AS_NUMBER", text)),
-    ];
-  });
-  return [...ofSteps, ...pipeline.outputs.flatMap((output) => unusedTypes(output, traced[output.of]!))];
-}
-
-/** Judges the `where` of a join like a function of one row that has the fields of both sides. */
-function trapsOfCondition(
-  step: Step,
-  { code }: PipelineSteps,
-  traced: readonly TracedRows[],
-): readonly (Partial<Trap> & Warning)[] {
-  const uses = step.type === "joinOn" && step.where ? code.usesOf(step.where, true) : undefined;
-  if (uses === undefined || step.type !== "joinOn") return [];
-  const [left, right] = [traced[step.of]!, traced[step.other]!];
-  const { fields = [], names: prefixed = [] } = step.prefixed ?? {};
-  const given = (name: string): string => rightField(fields[prefixed.indexOf(name)] ?? name);
-  const isListed = [left, right].every(({ names, source }) => names !== undefined && source === undefined);
-  const rows: TracedRows = {
-    types: new Map([...left.types, ...[...right.types].map(([name, type]) => [given(name), type] as const)]),
-    names: isListed ? new Set([...left.names!, ...[...right.names!].map(given)]) : undefined,
-    mayHaveLateFields: left.mayHaveLateFields || right.mayHaveLateFields,
-  };
-  return [
-    ...trapsOfTypes(uses, rows).filter(({ when }) => when === "always" || when === "objects"),
-    ...missingFields(uses, rows, () => false),
-  ];
-}
-
-/** Finds the names in a writer's option `types` that its rows lack. */
-function unusedTypes(
-  { of, writer }: StepOutput,
-  { names, mayHaveLateFields, source }: TracedRows,
-): readonly Trap[] {
-  if (names === undefined || mayHaveLateFields || source !== undefined || !("planned" in writer)) return [];
-  return (writer.planned ?? []).flatMap(({ name }) => {
-    const text = `${writer.kind}: types has the field ${shown(name)}, which the rows lack. ${fieldAdvice(name, [...names])}`;
-    return names.has(name) ? [] : { step: of, when: "always", warning: { code: "OPTION_IGNORED", text } };
-  });
+/** @param uses are those of the job's `map` */
+export function columnNeedsOfJob(uses: () => FieldUses | undefined): ColumnNeeds {
+  const need = (field: string, own = uses()): Need => (own === undefined ? "unknown" : needOf(field, own));
+  return { reads: [], of: 0, allowsAbsence: () => false, needOf: need };
 }
 
 const secondIsNoIndex =
   "uses the second argument of its function as an index, but that is the object of side values. To number the rows, use window() with rowNumber().";
 
-/** The functions of aggregators may have been moved to a step of their own. */
-export function subjectOf(step: Step): string {
-  if (step.type === "withFields" && step.hoistedFor !== undefined) return "A function";
-  return "name" in step ? `The step "${String(step.name).replace(/#\d+/g, "")}"` : `${step.type}()`;
-}
+class Search {
+  readonly traps: Traps = { warnings: [], reads: [], values: [] };
+  readonly #pipeline: PipelineSteps;
+  readonly #traced: readonly TracedRows[];
 
-function trapsOfTypes(
-  { uses }: FieldUses,
-  rows: TracedRows,
-): readonly (Pick<Trap, "field" | "when" | "other"> & Warning)[] {
-  return uses.flatMap((use) => {
-    const [type = { type: "any" }, all] = [
-      rows.types.get(use.field),
-      uses.filter(({ field }) => field === use.field),
-    ];
-    // A function that asks for the type handles several.
-    if (all.some(({ operation }) => /^(?:typeof|instanceof)$/.test(operation))) return [];
-    return rules.flatMap((rule) => {
-      const when = rule.when({ use, type, rows, all, uses });
-      return when
-        ? {
-            code: rule.code,
-            text: rule.text(shown(use.field), { use, type, rows, all, uses }),
-            field: use.field,
-            other: typeof use.operand === "object" ? use.operand.field : undefined,
-            when,
-          }
-        : [];
+  constructor(pipeline: PipelineSteps) {
+    this.#pipeline = pipeline;
+    this.#traced = tracedRows(pipeline);
+    for (const [id, step] of pipeline.steps.entries()) {
+      const [of] = kindOf(step).inputs(step);
+      // The later rounds of a loop have the functions of the first.
+      if (of === undefined || (step.round?.number ?? 1) > 1) continue;
+      for (const f of rowFunctionsOf(step)) this.#searchFunction(f, id, of);
+      if (step.type === "joinOn" && step.where) this.#searchCondition(step, id);
+      this.#searchOrder(step, id);
+    }
+    for (const output of pipeline.outputs) this.#searchTypes(output);
+  }
+
+  #warn(id: number, code: WarningCode, text: string): void {
+    this.traps.warnings.push({ code, text: aboutStep(this.#pipeline, id, text) });
+  }
+
+  #add(all: readonly (Warning | ValueTrap)[], place: Placed): void {
+    for (const each of all)
+      if ("code" in each) this.#warn(place.step, each.code, each.text);
+      else this.traps.values.push({ ...each, ...place });
+  }
+
+  #searchFunction(f: UserFunction, id: number, of: number): void {
+    const [step, code] = [this.#pipeline.steps[id]!, this.#pipeline.code.checked(f)];
+    const uses = code.usesOf(f);
+    if (uses === undefined) return;
+    const recall = (): ((row: unknown) => unknown) | undefined =>
+      f.length === 1 && cannot(code.effectsOf(f, "all"), "acts", "modifies") ? (f as never) : undefined;
+    this.#add(valueTraps(uses, this.#traced[of]!, recall), { step: id, of, f });
+    if (uses.countsSecond && !("side" in step && Object.keys(Object(step.side)).length > 0))
+      this.#warn(id, "ARGUMENT_MISREAD", secondIsNoIndex);
+    // A helper in another file may belong to a library, which asks any object for members. So only a near name counts there.
+    const whole = this.#pipeline.code.checked(f, true).usesOf(f) ?? uses;
+    if (!uses.row.isComplete && !whole.row.isComplete) return;
+    for (const field of new Set([...uses.reads, ...whole.reads])) {
+      const absence = isBuiltIn(field) ? undefined : absenceOf(this.#pipeline, this.#traced, of, field);
+      if (absence === undefined) continue;
+      const isPredicate = absence.isUneven && isPredicateOf(step, f);
+      const isAllowed =
+        needOf(field, whole, isPredicate) === "allowed" ||
+        !uses.reads.has(field) ||
+        this.#isShared(f, field, absence);
+      const use = {
+        need: isAllowed ? "allowed" : needOf(field, uses),
+        reads: whole.reads,
+        prefixes: this.#pipeline.prefixes ?? [],
+      } as const;
+      const meantAmong = (names: readonly string[]): string | undefined => meantField(field, names, use);
+      if (!absence.isUneven && absence.origins.length === 0) {
+        const warning = lackAmong(field, absence.names, use);
+        if (warning !== undefined) this.#warn(id, warning.code, warning.text);
+        continue;
+      }
+      const isCertain = !absence.isUneven || uses.certain.has(field);
+      const own = { field, need: use.need, isCertain, isUnpacked: uses.unpacked.has(field), meantAmong };
+      this.traps.reads.push({ ...absence, ...own, step: id, of, f: isCertain ? undefined : recall() });
+    }
+  }
+
+  /** One function may serve several inputs, of which only some have the field. */
+  #isShared(f: UserFunction, field: string, own: Absence): boolean {
+    return this.#pipeline.steps.some((step) => {
+      if ((step.round?.number ?? 1) > 1 || !rowFunctionsOf(step).some((other) => String(other) === String(f)))
+        return false;
+      const other = absenceOf(this.#pipeline, this.#traced, kindOf(step).inputs(step)[0]!, field);
+      return other === undefined || JSON.stringify(other.origins) !== JSON.stringify(own.origins);
     });
-  });
+  }
+
+  /** Judges the `where` of a join like a function of one row that has the fields of both sides. */
+  #searchCondition(step: Extract<Step, { type: "joinOn" }>, id: number): void {
+    const uses = this.#pipeline.code.checked(step.where!).usesOf(step.where!, true);
+    if (uses === undefined) return;
+    const [left, right] = [this.#traced[step.of]!, this.#traced[step.other]!];
+    const { fields = [], names: prefixed = [] } = step.prefixed ?? {};
+    const given = (name: string): string => rightField(fields[prefixed.indexOf(name)] ?? name);
+    const types = new Map([
+      ...left.types,
+      ...[...right.types].map(([name, type]) => [given(name), type] as const),
+    ]);
+    this.#add(
+      valueTraps(uses, { ...left, types }, () => undefined),
+      { step: id, of: id },
+    );
+    for (const field of uses.row.isComplete ? uses.reads : []) {
+      const isRight = field.startsWith(rightField(""));
+      const name = isRight ? field.slice(rightField("").length) : field;
+      const own = isRight ? (prefixed[fields.indexOf(name)] ?? name) : name;
+      const absence = isBuiltIn(name)
+        ? undefined
+        : absenceOf(this.#pipeline, this.#traced, isRight ? step.other : step.of, own);
+      if (absence === undefined || absence.origins.length > 0) continue;
+      const isUsed = !absence.isUneven || uses.certain.has(field);
+      const need = isUsed ? needOf(field, uses, absence.isUneven) : "allowed";
+      const warning = lackAmong(name, absence.names, { need, reads: uses.reads, prefixes: [] });
+      if (warning !== undefined) this.#warn(id, warning.code, warning.text);
+    }
+  }
+
+  #searchOrder(step: Step, id: number): void {
+    const place = { steps: this.#pipeline.steps, typedFields: () => [], typeOf: () => "any" };
+    for (const [of, given] of kindOf(step).operands?.(step, place).ordered ?? [])
+      for (const field of typeof given === "function" ? fieldsReturnedBy(given) : [given]) {
+        const type = this.#traced[of]!.types.get(field ?? "");
+        if (field !== undefined && /^(?:string|any)$/.test(type?.type ?? "any") && !isDeclaredText(type))
+          this.traps.values.push({ ...orderTrap(field), step: id, of });
+      }
+  }
+
+  /** Finds the names in a writer's option `types` that its rows lack. */
+  #searchTypes({ of, writer }: StepOutput): void {
+    const { names, mayHaveLateFields } = this.#traced[of]!;
+    if (names === undefined || mayHaveLateFields || !("planned" in writer)) return;
+    for (const { name } of (writer.planned ?? []).filter((each) => !names.has(each.name))) {
+      const advice = fieldAdvice([...names], nearestField(name, [...names]));
+      const text = `${writer.kind}: types has the field ${shown(name)}, which the rows lack. ${advice}`;
+      this.traps.warnings.push({ code: "FIELD_MISSING", text: atSite(this.#pipeline.sites?.[of], text) });
+    }
+  }
 }
 
-/** One function may serve several inputs, of which only some have the field. */
-function isGivenElsewhere(
-  f: UserFunction,
-  field: string,
-  { steps }: PipelineSteps,
-  traced: readonly TracedRows[],
-): boolean {
-  const served = steps.flatMap((step) =>
-    rowFunctionsOf(step).some((other) => String(other) === String(f))
-      ? traced[kindOf(step).inputs(step)[0]!]!
-      : [],
-  );
-  const sources = new Set(served.map(({ source }) => source));
-  return sources.size > 1 || served.some(({ names }) => names?.has(field) !== false);
-}
-
-function orderedTexts(
-  step: Step,
-  { steps }: PipelineSteps,
-  traced: readonly TracedRows[],
-): readonly string[] {
-  const place = { steps, typedFields: () => [], typeOf: () => "any" };
-  return (kindOf(step).operands?.(step, place).ordered ?? []).flatMap(([of, field]) => {
-    const type = typeof field === "string" ? traced[of]!.types.get(field) : undefined;
-    return type?.origin?.isText ? computesWithText(shown(field), type) : [];
-  });
+function isBuiltIn(field: string): boolean {
+  const name = pathOf(field).at(-1)!;
+  return name in {} || name === "toJSON";
 }

@@ -1,4 +1,5 @@
 /** Observes which of the columns that a job may need are in the files of a task. Only the whole stage can tell that no file has one. */
+
 import {
   type FileColumns,
   hashOf,
@@ -8,8 +9,9 @@ import {
   type WarningCode,
   warnJob,
 } from "@fanfold/job";
-import { type ColumnNeeds, fieldAdvice } from "@fanfold/planner";
+import type { ColumnNeeds } from "@fanfold/planner";
 import type { Observer } from "./observer.js";
+import { keyOf, placeOf, reportOrigin, searchFor } from "./read-probe.js";
 
 const step = "the input";
 /** Leaves room for the other parts of an observation. */
@@ -17,11 +19,16 @@ const textCharsMax = 600;
 /** The most kinds of files that a task reports. */
 const headersMax = 20;
 
-/** @param needs is undefined for a job that is no pipeline */
 export function columnCheck(observer: Observer, needs: ColumnNeeds | undefined): (file: FileColumns) => void {
   const [present, absent] = [new Set<string>(), new Map<string, Warning>()];
   const headers = new Map<string, Pick<FileColumns, "absent"> & { readonly others: readonly string[] }>();
+  const searches = (needs?.reads ?? []).map((read) =>
+    searchFor(read, read.origins.find(({ of }) => of === needs!.of)!.field, true),
+  );
   observer.atEnd(() => {
+    for (const search of searches)
+      if (!search.names.has(search.path[0]!)) reportOrigin(observer, placeOf(needs!.of, true), search, false);
+      else observer.add({ type: "has", step: placeOf(needs!.of, true), field: keyOf(search.read) });
     for (const header of headers.values()) observer.add({ type: "header", step, ...header });
     for (const field of present) observer.add({ type: "has", step, field });
     for (const [field, { code, text }] of absent)
@@ -44,27 +51,23 @@ export function columnCheck(observer: Observer, needs: ColumnNeeds | undefined):
         code: needs?.allowsAbsence(field) ? "FIELD_UNCHECKED" : "COLUMN_MISSING",
         text: `${file.kind}: undefined in all rows of all files: ${noSuchField(field, file.names)}`,
       });
-    // Rows of CSV report their reads themselves.
-    for (const { field = "", warning, codeAmong } of file.kind === "csv" ? [] : (needs?.reads() ?? [])) {
-      if (file.names.includes(field)) present.add(field);
-      if (present.has(field) || absent.get(field)?.code === "FIELD_MISSING") continue;
-      const code = codeAmong!(file.names);
-      if (code !== undefined)
-        absent.set(field, { code, text: `${warning.text} ${fieldAdvice(field, file.names)}` });
+    for (const search of searches) {
+      search.count += 1;
+      for (const name of file.names) search.names.add(name);
     }
   };
 }
 
-/** Judges a read that has happened. Code that the analysis cannot see may have a default. */
+/** Judges a read that a row of `csv()` has reported, unless the plan knows of it. Code that the analysis cannot see may have a default. */
 function codeOfRead(
   field: string,
   names: readonly string[],
   needs: ColumnNeeds | undefined,
 ): WarningCode | undefined {
-  const codes = needs?.reads().flatMap((trap) => (trap.field === field ? [trap.codeAmong!(names)] : []));
-  if (codes === undefined || codes.includes("FIELD_MISSING")) return "FIELD_MISSING";
-  if (codes.length > 0) return codes.find((code) => code !== undefined);
-  return nearestField(field, names) === undefined ? "FIELD_UNCHECKED" : "FIELD_MISSING";
+  if (needs?.reads.some((read) => read.field === field)) return undefined;
+  const need = needs?.needOf(field) ?? "unknown";
+  if (need === "needed" || nearestField(field, names) !== undefined) return "FIELD_MISSING";
+  return need === "unknown" ? "FIELD_UNCHECKED" : undefined;
 }
 
 /** A file does not know its output, so files count together if they have the same format and columns. */

@@ -2,17 +2,20 @@
  * Records the types of a step's keys, so that a mix of types can be reported. For example, `1`, `1n` and
  * `"1"` neither match nor sort together.
  */
-import { type KeyType, keyTypeOf, type Observation, type TimeKind, timeKindOf } from "@fanfold/job";
+
+import { keyTypeOf, type Observation, timeKindOf } from "@fanfold/job";
+import { literalOf } from "@fanfold/planner";
 import { decodeKeyAt, tagBigint, tagTuple } from "@fanfold/records";
 import type { Observer } from "./observer.js";
 
-type Use = Extract<Observation, { type: "keys" }>["use"];
+type Keys = Extract<Observation, { type: "keys" }>;
+type Use = "join" | "sort" | "group";
 
 /**
  * The key types that were seen. Index 0 is for the whole key, and index `i + 1` for element `i` of a tuple.
  * `long` means a bigint that is too large for a number.
  */
-type KeyTypes = readonly ReadonlySet<KeyType | TimeKind | "long">[];
+type KeyTypes = readonly ReadonlySet<Keys["keyType"]>[];
 
 /** The number of leading tuple elements whose types are checked. */
 const positionsMax = 8;
@@ -22,13 +25,15 @@ const positionsMax = 8;
  */
 const decodedFirst = 256;
 const decodedInterval = 16;
+/** So many texts among the keys of groups are looked at. */
+const textsMax = 2_000;
 
 export class KeyCheck {
   /**
    * The key types that were seen, indexed as in `KeyTypes`. `#last` caches the most recent type at each
    * index.
    */
-  readonly #types: Set<KeyType | TimeKind | "long">[] = [];
+  readonly #types: Set<Keys["keyType"]>[] = [];
   readonly #last: string[] = [];
   /** The type tag of the last key on each side of a join. */
   readonly #lastTags = [-1, -1];
@@ -38,8 +43,11 @@ export class KeyCheck {
   /** Times of all kinds sort together. */
   readonly #use: Use;
 
-  constructor(observer: Observer, step: string, use: Use) {
-    this.#use = use;
+  #texts = 0;
+
+  constructor(observer: Observer, step: string, given: Use) {
+    this.#use = given;
+    const use = given === "group" ? "groups" : given;
     observer.atEnd(() => {
       this.#types.forEach((types, index) => {
         for (const keyType of types) observer.add({ type: "keys", step, use, position: index - 1, keyType });
@@ -58,6 +66,10 @@ export class KeyCheck {
   seePart(part: unknown, position: number): void {
     const index = position + 1;
     if (isOfType(part, this.#last[index])) return;
+    if (this.#use === "group" && typeof part === "string") {
+      this.#seeText(part, index);
+      return;
+    }
     const isLong = typeof part === "bigint" && !Number.isSafeInteger(Number(part));
     const type = isLong ? "long" : ((this.#use === "sort" ? undefined : timeKindOf(part)) ?? keyTypeOf(part));
     if (type === undefined || type === this.#last[index]) return;
@@ -66,6 +78,15 @@ export class KeyCheck {
     this.#last[index] = type === "bigint" ? "" : type;
     this.#types[index] ??= new Set();
     this.#types[index].add(type);
+  }
+
+  /** A label such as "unknown" among numbers is a group of its own on purpose. */
+  #seeText(text: string, index: number): void {
+    if (++this.#texts >= textsMax) this.#last[index] = "string";
+    const spelled = literalOf(text);
+    if (spelled !== "numeral" && spelled !== "truth" && !/^\d{4}-\d\d-\d\d/.test(text)) return;
+    this.#types[index] ??= new Set();
+    this.#types[index].add(spelled === "numeral" || spelled === "truth" ? spelled : "date");
   }
 
   /** Returns the types that were seen so far. */

@@ -1,8 +1,8 @@
 /** The option `where` of `joinOn`: a test that rows with equal keys must also pass to match. */
 import { copyOf, isInstanceCopy, isLiteral } from "@fanfold/job";
-import { isFilter, keepsUnmatched, rightField, type StepOf } from "@fanfold/planner";
-import { dataOf, IdentityProbe } from "../checks/identity-probe.js";
-import type { Place } from "../codegen/operator.js";
+import { isFilter, keepsUnmatched, rightField, type StepOf, trapsOf } from "@fanfold/planner";
+import { ValueProbe } from "../checks/value-probe.js";
+import type { Place, RunningPlace } from "../codegen/operator.js";
 import { ByFields, extenderOf, reshaper, rowMaker } from "../codegen/row-literal.js";
 import type { ReduceChain } from "../program/program.js";
 import { isKept } from "../steps/map.js";
@@ -13,25 +13,36 @@ type Step = StepOf<"joinOn">;
 type Test = (other: unknown) => boolean;
 
 /** Returns a function that takes a row of the side `side`, and tests it with rows of the other. Both are in their shuffled form. */
-export function conditionOf(step: Step, at: Place, side: number): ((own: unknown) => Test) | undefined {
+export function conditionOf(
+  step: Step,
+  at: RunningPlace,
+  side: number,
+): ((own: unknown) => Test) | undefined {
   const { where } = step;
   if (where === undefined) return undefined;
   const [ownRow, otherRow] = [rowsOf(step, at, side), rowsOf(step, at, 1 - side)];
   const label = `"${step.name}"`;
   // A row meets several others, in an order that depends on the plan. So no change to it may last.
   const argument = at.pipeline.steps[at.id]!.mayModify === undefined ? (row: unknown) => row : copier(label);
-  const [probe, right] = [new IdentityProbe(at.pipeline, at.id), rightField("")];
+  const traps = trapsOf(at.pipeline).values.filter((each) => each.step === at.id);
+  const probe = new ValueProbe(at.pipeline, traps, at.task.observer);
   return (own) => {
     const row = ownRow(own);
     return (other) => {
       const [a, b] = side === 0 ? [row, otherRow(other)] : [otherRow(other), row];
-      if (probe.isOpen)
-        probe.see((field) =>
-          field.startsWith(right) ? dataOf(b, field.slice(right.length)) : dataOf(a, field),
-        );
+      if (probe.isOpen && probe.isDue()) probe.see(bothOf(a as object, b as object));
       return isKept(where(argument(a), argument(b)), label);
     };
   };
+}
+
+/** Returns one row with the fields of both sides. It calls no getter. */
+function bothOf(left: object, right: object): object {
+  const ofRight = Object.entries(Object.getOwnPropertyDescriptors(right)).map(([name, each]) => [
+    rightField(name),
+    each,
+  ]);
+  return Object.create(null, { ...Object.getOwnPropertyDescriptors(left), ...Object.fromEntries(ofRight) });
 }
 
 /** Unlike `copyOf`, it also copies a row that is a class instance. */
@@ -86,7 +97,7 @@ function rowsOf({ name, prefixed }: Step, at: Place, side: number): (value: unkn
 /** Returns `ReduceChain.takeCandidates` for a shuffled join with a condition. */
 export function takingCandidates(
   step: Step,
-  at: Place,
+  at: RunningPlace,
   { take, takeShared }: Required<Pick<ReduceChain, "take" | "takeShared">>,
 ): ReduceChain["takeCandidates"] {
   const testFor = conditionOf(step, at, 0);

@@ -1,7 +1,7 @@
 /** Builds the options of one task from its program and its inputs. */
 
 import type { PartitionPiece, Split } from "@fanfold/job";
-import { columnNeeds } from "@fanfold/planner";
+import { type ColumnNeeds, codeOf, columnNeeds, columnNeedsOfJob } from "@fanfold/planner";
 import type { AttemptSettings } from "../attempt-settings.js";
 import { budgetOf } from "../attempt-settings.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
@@ -47,10 +47,7 @@ export function taskOptionsOf(
     compression,
     tasks: inputs.tasks,
     startWarnings: startWarnings(settings),
-    columnNeeds:
-      compiled.pipeline && input?.type === "splits"
-        ? columnNeeds(compiled.pipeline, input.source ?? 0)
-        : undefined,
+    columnNeeds: input?.type === "splits" || compiled.job ? needsOf(compiled, input) : undefined,
   };
   if (program.kind === "map") return { ...options, program, split };
   const sides = inputs.segments.slice(values.length);
@@ -67,4 +64,9 @@ function inTurn(sides: TaskInputs["segments"]): readonly SegmentSlice[] {
     first = own.reduce((most, { order }) => Math.max(most, order + 1), first);
     return own;
   });
+}
+
+function needsOf({ pipeline, job }: Compiled, input: TaskInputs["stage"]["input"]): ColumnNeeds {
+  if (pipeline !== undefined) return columnNeeds(pipeline, (input?.type === "splits" && input.source) || 0);
+  return columnNeedsOfJob(() => codeOf(job!).usesOf(job!.map));
 }

@@ -1,19 +1,60 @@
-import type { PipelineSteps } from "@fanfold/planner";
-import { dataOf, IdentityProbe } from "../checks/identity-probe.js";
+import { type Fields, fieldsReadBy, type PipelineSteps, pathOf, type Traps, trapsOf } from "@fanfold/planner";
+import type { Observer } from "../checks/observer.js";
+import { ReadProbe, type Search, searchFor } from "../checks/read-probe.js";
+import { ValueProbe } from "../checks/value-probe.js";
 import type { Operator } from "../codegen/row-code.js";
 
-/** Returns an operator that looks at the fields which a step's functions compare; undefined if there are none. */
-export function probingRows(pipeline: PipelineSteps, step: number): Operator | undefined {
+function watchesOf(pipeline: PipelineSteps, of: number): { searches: Search[]; values: Traps["values"] } {
+  const { reads, values } = trapsOf(pipeline);
+  const searches = reads.flatMap((read) => [
+    ...read.origins.flatMap((each) =>
+      each.of === of && !each.hasColumns ? searchFor(read, each.field, true) : [],
+    ),
+    ...(read.of === of ? [searchFor(read, read.field, false)] : []),
+  ]);
   // A join shows its pairs to a probe of its own.
-  const probe = pipeline.steps[step]!.type === "joinOn" ? undefined : new IdentityProbe(pipeline, step);
-  if (probe?.isOpen !== true) return undefined;
-  const { fields } = probe;
-  const push = (row: unknown): void => {
-    if (probe.isOpen) probe.see((field) => dataOf(row, field));
-  };
+  return { searches, values: values.filter((each) => each.of === of && each.step !== of) };
+}
+
+export function isProbed(pipeline: PipelineSteps, of: number): boolean {
+  const { searches, values } = watchesOf(pipeline, of);
+  return searches.length + values.length > 0;
+}
+
+/** Shows the rows of the step `of` to the probes of its traps, if it has any, before `next` can change them. */
+export function probingRows(
+  next: Operator,
+  place: { pipeline: PipelineSteps; of: number; observer: Observer; isCut(): boolean },
+): Operator {
+  const { searches, values } = watchesOf(place.pipeline, place.of);
+  if (searches.length + values.length === 0) return next;
+  const [ofReads, ofValues] = [
+    new ReadProbe(place, searches),
+    new ValueProbe(place.pipeline, values, place.observer),
+  ];
+  const before =
+    (take: Operator["push"]): Operator["push"] =>
+    (row) => {
+      if (ofReads.isOpen) ofReads.see(row);
+      if (ofValues.isOpen && ofValues.isDue()) ofValues.see(row);
+      take(row);
+    };
+  const fieldsOf = (
+    fields: readonly string[],
+    { f }: { readonly f?: Traps["reads"][number]["f"] },
+  ): readonly string[] => [...fields.map((field) => pathOf(field)[0]!), ...((f && fieldsReadBy(f)) ?? [])];
+  const searched: Fields = new Set(searches.flatMap(({ path, read }) => fieldsOf([path[0]!], read)));
+  const watched: Fields = new Set(values.flatMap((trap) => fieldsOf(trap.fields, trap)));
   return {
-    push,
-    generate: (row, code) =>
-      code.line(`if (${code.bind(probe)}.isOpen) ${code.bind(push)}(${code.part(row, fields)});`),
+    ...next,
+    push: before(next.push),
+    pushOwn: next.pushOwn && before(next.pushOwn),
+    generate(row, code) {
+      const [a, b] = [code.bind(ofReads), code.bind(ofValues)];
+      const partOf = (fields: Fields): string => (row.cells ? code.part(row, fields) : row.code);
+      if (searches.length > 0) code.line(`if (${a}.isOpen) ${a}.see(${partOf(searched)});`);
+      if (values.length > 0) code.line(`if (${b}.isOpen && ${b}.isDue()) ${b}.see(${partOf(watched)});`);
+      code.pass(next, row);
+    },
   };
 }

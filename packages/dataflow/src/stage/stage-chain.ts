@@ -88,7 +88,6 @@ export class StageChain {
       );
       if (writer.operator.end !== undefined) this.#ends.push(writer.operator.end);
       this.#consumers.get(exchange.of)!.push(writer);
-      if (exchange.by !== undefined && !exchange.isStored) this.#probe(exchange.by, exchange.of);
     }
     for (const { name, of } of work.outputs)
       this.#consumers.get(of)!.push({
@@ -119,7 +118,6 @@ export class StageChain {
         usesIdentity:
           at.usesIdentity || stage.lends?.includes(id) === true || step.effects.comparesRow === "does",
       });
-      this.#probe(id, parent);
     }
     task.flow.feedBy(this.#demandFor(work.heads));
   }
@@ -202,7 +200,9 @@ export class StageChain {
   /** Returns the operator that passes the rows of a step to all of its consumers. */
   #nextOf(id: number): Operator {
     const { pipeline, stage } = this.#place;
-    const next = checksFirst(this.#consumers.get(id)!, pipeline.steps[id]!);
+    const isCut = (): boolean => this.#isFull() || this.#demandFor([id])?.isWanted() === false;
+    const all = checksFirst(this.#consumers.get(id)!, pipeline.steps[id]!);
+    const next = probingRows(all, { pipeline, of: id, observer: this.#task.observer, isCut });
     // A preview reads its input whole.
     const isWhole = stage.shows !== undefined && stage.early !== undefined;
     const parsed = isWhole ? undefined : stage.parses?.find(({ step }) => step === id);
@@ -210,14 +210,6 @@ export class StageChain {
     const isCompared =
       stage.compares?.includes(id) && !stage.exchanges.some(({ of, isStored }) => isStored && of === id);
     return compiled(isCompared ? digesting(next, { id, step: this.#labelOf(id) }, this.#task) : next);
-  }
-
-  /** Shows the rows of `parent` to a probe, if the functions of the step `id` compare their fields. */
-  #probe(id: number, parent: number): void {
-    const operator = probingRows(this.#place.pipeline, id);
-    if (operator === undefined) return;
-    const demand = this.#demandFor([parent]);
-    this.#consumers.get(parent)!.unshift({ operator, demand, mayModify: false, isCheck: true });
   }
 
   #writerOf(exchange: StepExchange, emit: EmitFunction): Consumer {

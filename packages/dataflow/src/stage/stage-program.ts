@@ -9,7 +9,6 @@ import {
 } from "@fanfold/job";
 import {
   columnsOfStep,
-  comparedFields,
   functionsOf,
   kindOf,
   nameOf,
@@ -28,6 +27,7 @@ import { readPairs } from "../segment/read-pairs.js";
 import type { Shuffle } from "../shuffle-spec.js";
 import { copyingWriter, watchedReader } from "./guessed-json.js";
 import { operatorOf } from "./known-operators.js";
+import { isProbed } from "./probed-rows.js";
 import { canSelect } from "./selection.js";
 import { type GivenValues, StageChain } from "./stage-chain.js";
 import { withComputed } from "./stage-values.js";
@@ -245,8 +245,8 @@ function onlyMapperOf(
     steps > 1
   )
     return undefined;
-  // A mapper would keep its rows from the probe of its comparisons.
-  if ([...parents.keys()].some((step) => comparedFields(pipeline, step).length > 0)) return undefined;
+  // A mapper would keep its rows from the probes.
+  if ([...heads, ...parents.keys()].some((step) => isProbed(pipeline, step))) return undefined;
   const id = steps === 1 ? exchange.of : exchange.by;
   if (id === undefined) return undefined;
   const served = exchange.by === undefined ? undefined : pipeline.steps[exchange.by]!;

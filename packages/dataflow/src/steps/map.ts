@@ -1,13 +1,5 @@
 import { FanfoldError, isPromiseObject } from "@fanfold/job";
-import {
-  fieldsCopiedBy,
-  fieldsReadBy,
-  promiseRefused,
-  type StepOf,
-  trapsOf,
-  unitsToProbe,
-} from "@fanfold/planner";
-import { TypeProbe } from "../checks/type-probe.js";
+import { fieldsCopiedBy, fieldsReadBy, promiseRefused, type StepOf, unitsToProbe } from "@fanfold/planner";
 import { UnitProbe } from "../checks/unit-probe.js";
 import { type OperatorKind, ofPairs, pairsTo, type RunningPlace } from "../codegen/operator.js";
 import { staysOwn } from "../codegen/own-rows.js";
@@ -44,9 +36,6 @@ export const mapValues: OperatorKind<StepOf<"mapValues">> = {
 export const filter: OperatorKind<StepOf<"filter">> = {
   run({ run, side }, next, at) {
     const [sides, { context }, { push }] = [at.sides(side), at, next];
-    const traps = trapsOf(at.pipeline).filter(({ step, when }) => step === at.id && when === "probed");
-    const check =
-      traps.length === 0 ? undefined : new TypeProbe(at.pipeline, traps, (row) => run(row, sides, context));
     const suspects = unitsToProbe(at.pipeline, at.id);
     const units =
       suspects.length === 0 ? undefined : new UnitProbe(suspects, (row) => run(row, sides, context));
@@ -55,7 +44,6 @@ export const filter: OperatorKind<StepOf<"filter">> = {
       (row) => {
         if (units?.isOpen) units.see(row as never);
         if (isKept(run(row, sides, context))) take(row);
-        else if (check?.isDue()) check.see(row as never);
       };
     return {
       push: keepingFor(push),
@@ -68,10 +56,6 @@ export const filter: OperatorKind<StepOf<"filter">> = {
         }
         const result = code.compute(code.call(run, row, sides, context));
         const test = `${result} === true || (${result} !== false && ${code.bind(isKept)}(${result}))`;
-        if (check !== undefined) {
-          const own = code.bind(check);
-          code.line(`if (!${result} && ${own}.isDue()) ${own}.see(${code.part(row, fieldsReadBy(run))});`);
-        }
         code.block(`if (${test})`, () => code.pass(next, row));
       },
     };

@@ -13,10 +13,12 @@ import {
 } from "@fanfold/job";
 import {
   ancestorsOf,
+  arrayInputs,
   Chain,
   type ChainInput,
   ChainPipeline,
   codeOf,
+  findHelpersWith,
   lineOf,
   planWarnings,
   WritingChain,
@@ -31,6 +33,9 @@ import { outputPart, withInputMarks } from "../submission/submission.js";
 import { ByteInput } from "./byte-input.js";
 import { namesFile } from "./file-formats.js";
 import { type RunScope, untilAborted } from "./run-scope.js";
+import { helpersOf } from "./script-helpers.js";
+
+findHelpersWith(helpersOf);
 
 export interface PlannedChains {
   readonly code: Compiled;
@@ -151,6 +156,11 @@ async function readerOf(
   paths: readonly string[],
   limits: SkipLimits,
 ): Promise<Readers[string]> {
+  if (input.type === "rows" && Array.isArray(input.rows)) {
+    const reader = { ...ownRows.reader };
+    arrayInputs.set(reader, input.rows);
+    return { reader };
+  }
   if (input.type !== "files") return input.type === "source" ? input.format : ownRows;
   if (input.format === undefined) return await guessReader(paths, limits, input.corrected);
   const reader = await withTableFields(paths, input.format.reader);

@@ -14,18 +14,25 @@ import type { ErrorReport } from "./fanfold-error.js";
 import { nearestName } from "./option-names.js";
 import { areComparable, type DigestType, digestTypes } from "./upgrade-findings.js";
 
+interface Lack {
+  readonly field: string;
+  /** The fields that the rows have, and the one that was probably meant. */
+  readonly others: readonly string[];
+  readonly meant?: string | undefined;
+}
+
 /** A fact that a task reports about its data. `step` is the text that names the step in a message. */
 export type Observation = { readonly step: string } & (
   | {
       /**
        * A task has seen keys of a certain type. The type `long` is a bigint beyond 2^53, which JSON readers return
-       * among ordinary numbers.
+       * among ordinary numbers. For `groups`, a text counts only if it spells another type. Earlier workers report `group`.
        */
       readonly type: "keys";
-      readonly use: "join" | "sort" | "group";
+      readonly use: "join" | "sort" | "group" | "groups";
       /** The position in a tuple; -1 for the key itself. */
       readonly position: number;
-      readonly keyType: KeyType | TimeKind | "long";
+      readonly keyType: KeyType | TimeKind | "long" | "numeral" | "truth" | "date";
     }
   /** Rows of a join were paired by a key that is or contains `null`. */
   | { readonly type: "nullMatches" }
@@ -52,6 +59,17 @@ export type Observation = { readonly step: string } & (
       /** Set if the rows come from an outer join. */
       readonly isSparse?: true;
     }
+  /** A function has read the field that `field` identifies, from rows that lack it. `step` begins the message. */
+  | (Lack & {
+      readonly type: "read";
+      /** The steps whose rows must all lack it, and the one whose rows the function gets. */
+      readonly origins: readonly string[];
+      readonly of: string;
+      /** The code that is due without a near name, if any. */
+      readonly code?: WarningCode | undefined;
+    })
+  /** No row of a task at this origin had the field of a `read`. */
+  | (Lack & { readonly type: "without"; readonly isPartial?: true })
   /** For rows that another stage computes too: their count, the sum of their hashes, and that of the skipped records. */
   | { readonly type: "rows" | DigestType | "skips"; readonly id: number }
 );
@@ -100,6 +118,7 @@ export function warningsOfStage(
     ...withCode("NOT_DETERMINISTIC", changed),
     ...withCode("COLUMN_MISSING", renamedColumns(stage)),
     ...withCode("FIELD_MISSING", lacking.map(lackText)),
+    ...lackingReads(stage, others),
     ...absent.filter(({ field }, n) => absent.findIndex((other) => other.field === field) === n),
   ].map(({ code, text }) => ({ code, text: text.replace(/#\d+(?=["/])/g, "") }));
 }
@@ -162,6 +181,38 @@ function lackingFields<T extends "lacks" | "absent">(stage: ObservedStage, type:
   );
 }
 
+function lackingReads(stage: ObservedStage, others: () => readonly ObservedStage[]): readonly Warning[] {
+  const reads = countedOf(stage, "read");
+  const stages = reads.length === 0 ? [] : [stage, ...others()];
+  const [present, lacks] = [
+    stages.flatMap((each) => countedOf(each, "has")),
+    stages.flatMap((each) => countedOf(each, "without")),
+  ];
+  const texts = reads.flatMap((read): Warning[] => {
+    const { step, field, origins, of } = read;
+    if (present.some((has) => [of, ...origins].includes(has.step) && (has.isAll || has.field === field)))
+      return [];
+    const own = lacks.filter((each) => each.field === field);
+    const [meant] = [read, ...own].flatMap((each) => each.meant ?? []).sort();
+    const isSure =
+      origins.every((origin) => own.some((each) => each.step === origin)) &&
+      !own.some((each) => each.isPartial);
+    const code = meant === undefined ? isSure && read.code : "FIELD_MISSING";
+    const names = [...new Set([...own, read].flatMap((each) => each.others))];
+    return code ? [{ code, text: `${step} ${fieldAdvice(names, meant)}` }] : [];
+  });
+  return texts.filter(({ text }, n) => texts.findIndex((other) => other.text === text) === n);
+}
+
+/** Continues a message about a field that a function reads, and that its rows lack. */
+export function fieldAdvice(names: readonly string[], meant: string | undefined): string {
+  if (meant !== undefined) return `Did you mean ${JSON.stringify(meant)}?`;
+  const shown = names.slice(0, fieldsShownMax).map((name) => JSON.stringify(name));
+  const known =
+    names.length === 0 ? "" : `They have ${shown.join(", ")}${names.length > fieldsShownMax ? ", …" : "."} `;
+  return `${known}Correct the name or, if the field is optional, give it a default with ??.`;
+}
+
 /** A column seems renamed if the files without it have another, which those with it lack. */
 function renamedColumns(stage: ObservedStage): readonly string[] {
   const headers = countedOf(stage, "header");
@@ -216,6 +267,7 @@ const consequences = {
   join: "never match",
   sort: "are sorted by type before value",
   group: "are in different groups",
+  groups: "are in different groups",
 } as const;
 
 /** Key types that can represent the same id or day, so that a mixture of them is rarely intended. */
@@ -232,6 +284,20 @@ const confusable: readonly string[] = [
   "ZonedDateTime",
 ];
 
+/** The types of keys that can stand for one value, each beginning with the text that spells it. */
+const families: readonly (readonly string[])[] = [
+  ["numeral", "number", "bigint", "Decimal"],
+  ["truth", "boolean"],
+  ["date", "Date", "PlainDate", "Instant", "PlainDateTime", "ZonedDateTime"],
+];
+
+function typesOfOneValue(seen: ReadonlySet<string>): readonly string[] {
+  const own = families.map((family) =>
+    family.flatMap((type, n) => (!seen.has(type) ? [] : n === 0 ? "string" : type)),
+  );
+  return own.find((types) => types.length > 1) ?? [];
+}
+
 function mixedKeys(stage: ObservedStage): readonly string[] {
   const keys = countedOf(stage, "keys");
   const texts = keys.map(({ step, use, position }) => {
@@ -240,7 +306,7 @@ function mixedKeys(stage: ObservedStage): readonly string[] {
     );
     if (seen.has("long") && !seen.has("number")) seen.add("bigint");
     // A tuple never matches a single value.
-    const types = [...seen]
+    const types = (use === "groups" ? typesOfOneValue(seen) : [...seen])
       .filter((type) => confusable.includes(type) || (type === "tuple" && use === "join"))
       .sort();
     if (types.length < 2) return "";

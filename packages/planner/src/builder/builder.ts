@@ -33,6 +33,7 @@ import { checkLoad } from "./load-rules.js";
 import { Planned, PlannedValue } from "./planned.js";
 import { InputRows, KeyedRows, PlannedRows } from "./planned-rows.js";
 import { type Loop, repeat } from "./repeat.js";
+import { dropNeedlessSorts } from "./restored-order.js";
 import { fileSizeOf, sizedOutput } from "./sized-output.js";
 import { refuseSurplusOf } from "./step-arguments.js";
 import { type BuildOptions, StepList } from "./step-list.js";
@@ -76,6 +77,7 @@ export function stepsOfPipeline(
     list,
     list.at("stack", () => plannedBy(pipeline, inputs, tools)),
   );
+  dropNeedlessSorts(list, outputs);
   checkLoad(list, outputs);
   warnOfDrawnValues(list);
   for (const format of Object.values(pipeline.inputs)) {
@@ -102,6 +104,7 @@ export function stepsOfPipeline(
     warnings,
     origin,
     code,
+    prefixes: list.prefixes,
     runsOnce: options.runsOnce === true,
   };
   if (options.isAccepted !== true)

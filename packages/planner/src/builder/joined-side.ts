@@ -68,6 +68,7 @@ export function rightSideOf(
     throw new StepMistake(
       "a prefix needs to know the fields of the left side; declare them in its reader, or list them with select()",
     );
+  list.prefixes.push(prefix);
   const isKey = (field: string): boolean => left.some((name, n) => name === field && right[n] === field);
   const fields = own.filter((field) => !isKey(field) && (others?.includes(field) ?? true));
   if (fields.length === 0) return { other, right };

@@ -1,7 +1,4 @@
-/**
- * The methods that `plan` can call on rows, such as `map` and `filter`. Each checks its arguments and records
- * one step.
- */
+/** The methods that `plan` can call on rows, such as `map` and `filter`. Each checks its arguments and records one step. */
 
 import {
   type Aggregator,
@@ -36,6 +33,7 @@ import { jobAsStep } from "./job-as-step.js";
 import { pairsOf } from "./job-pairs.js";
 import { joinOptions, matchOf, rightSideOf } from "./joined-side.js";
 import { type KeyOf, type MethodsOf, Planned, PlannedValue } from "./planned.js";
+import { withOrderRestored } from "./restored-order.js";
 import { sharesOf, splitOptions } from "./split-arguments.js";
 import { repartitioned, shuffled } from "./two-passes.js";
 import { byCalls, WrittenRows } from "./written-rows.js";
@@ -190,7 +188,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
         ...sides,
         ...matchOf(this.list, sides, prefix, condition),
       } as const;
-      return new PlannedRows(this.list, this.list.add(step, keys.kind !== "inner" && !isFilter(keys.kind)));
+      return this.#then(step, keys.kind !== "inner" && !isFilter(keys.kind));
     });
   }
 
@@ -210,7 +208,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
         otherOn: right.at(-1)!,
         ...match,
       } as const;
-      return new PlannedRows(this.list, this.list.add(step, true));
+      return this.#then(step, true);
     });
   }
 
@@ -417,8 +415,8 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     return this.#then({ type: "results", name: this.list.freeName(`${String(given)} results`), of });
   }
 
-  #then(step: KindOfStep): PlannedRows {
-    return new PlannedRows(this.list, this.list.add(step));
+  #then(step: KindOfStep, isSparse = false): PlannedRows {
+    return new PlannedRows(this.list, withOrderRestored(this.list, this.list.add(step, isSparse)));
   }
 
   /** Adds a step and returns its rows, which are `KeyedRows` if these rows are. */

@@ -33,6 +33,7 @@ export class StepList {
   readonly sites: (CallSite | undefined)[] = [];
   readonly rounds: number[] = [];
   readonly verdicts: number[] = [];
+  readonly prefixes: string[] = [];
   /** Each warning gets the line of the call that is being planned. */
   readonly warnings: { add(warning: Warning): void; readonly stored: readonly Warning[] } = linedWarnings(
     (text) => this.#withLine(text),
@@ -135,7 +136,9 @@ export class StepList {
     const hasPlainSides = Object.values(sidesOf(step)).every((id) => this.steps[id]!.isPlain);
     const plain = !getsPlain ? "none" : hasPlainSides ? "all" : "row";
     const effects = joinedEffects(functions.map((f) => this.#pipeline.code.effectsOf(f, plain)));
-    const isDecoded = rows?.isDecoded === true && !(step.type === "limit" && inputs[0]!.isPipelined);
+    const mayPass =
+      step.type === "orderBy" ? step.isRestoring : step.type === "limit" && inputs[0]!.isPipelined;
+    const isDecoded = rows?.isDecoded === true && !mayPass;
     const isTrusted = functions.length === 0 || !isSwitchedOff("analysis");
     const sparesParts = isTrusted && cannot(effects, "modifiesParts", "keeps");
     const isHarmless = sparesParts && cannot(effects, "modifies", "acts");

@@ -41,9 +41,7 @@ export function withWatchedSteps(pipeline: PipelineSteps): PipelineSteps {
       ({ by }) => {
         if (loss === undefined || (result !== undefined && fields()?.has(result) === false)) return by;
         if (by.kind === "collect" && loss.sort !== undefined)
-          warnings.push(
-            orderWarning(step, { ...loss, maySurvive: true }, "collects lists in an arbitrary order"),
-          );
+          warnings.push(orderWarning(step, loss, "collects lists in an arbitrary order"));
         if (by.kind !== "first" && by.kind !== "last") return by;
         const effect = `takes an arbitrary one of a group's different values with ${by.kind}()`;
         return watchingValues(by, orderWarning(step, loss, effect));
@@ -124,12 +122,12 @@ function named(step: Step): string {
   return `"${nameOf(step)!.replace(/#\d+/g, "")}"`;
 }
 
-function orderWarning(step: Step, { lostBy, sort, maySurvive }: LostOrder, effect: string): Warning {
+function orderWarning(step: Step, { lostBy, sort }: LostOrder, effect: string): Warning {
   const order = sort === undefined ? "the order of the rows" : `the sort ${named(sort)}`;
   const other = step.type === "distinctOn" ? ", or give it an order" : "";
   return {
-    code: maySurvive ? "ORDER_UNDEFINED" : "ORDER_LOST",
-    text: `The step ${named(step)} ${effect}, because ${named(lostBy)} ${maySurvive ? "need" : "does"} not keep ${order}. Sort the rows just before it${other}.`,
+    code: "ORDER_LOST",
+    text: `The step ${named(step)} ${effect}, because ${named(lostBy)} does not keep ${order}. Sort the rows just before it${other}.`,
   };
 }
 

@@ -1,15 +1,18 @@
 /** What a function does with the fields of its row. `use-notes.ts` finds it out, and `traps.ts` judges it. */
 
-/** `date` is a text with a digit, `object` a new `Date` or Temporal value, `side` a side value, and `outer` a variable of which nothing is known. */
-export type Operand =
-  "number" | "bigint" | "text" | "date" | "object" | "side" | "outer" | { readonly field: string };
+/** `numeral` is a text that spells a number, `truth` one that spells a boolean, and `date` any other with a digit. */
+export type Literal = "number" | "bigint" | "boolean" | "numeral" | "truth" | "date" | "text";
+
+/** `object` is a new `Date` or Temporal value, `side` a side value, and `outer` a variable of which nothing is known. */
+export type Operand = Literal | "object" | "side" | "outer" | { readonly field: string };
 
 export interface FieldUse {
+  /** A name, or the names on the way to a nested value; see `pathOf`. */
   readonly field: string;
   /**
    * An operator, with `<` for all orderings and `===` and `==` for their negations too, or a method such as `.getDay`. `call` passes the
-   * field to unknown code, `convert` makes it a number, a date or a text, `result` returns it, and `omit` names it beside a rest
-   * element. `tested result` tests, or gives a default to, an expression that contains it.
+   * field to unknown code, `convert` makes it a number, a date or a text, `key` looks something up with it, `returned` returns it, `result`
+   * returns it in an object, and `omit` names it beside a rest element. `tested result` tests, or gives a default to, an expression that contains it.
    */
   readonly operation: string;
   readonly operand?: Operand | undefined;
@@ -28,6 +31,10 @@ export interface FieldUses {
   /** The fields that it reads from the row, or from a copy that has no other source for them. */
   readonly reads: ReadonlySet<string>;
   readonly uses: readonly FieldUse[];
+  /** The fields that every call uses, whatever its conditions decide. */
+  readonly certain: ReadonlySet<string>;
+  /** The fields that a pattern takes out of the row, which does not show that they are used. */
+  readonly unpacked: ReadonlySet<string>;
   /** Whether it computes with its second argument, or returns it in a field, and reads no member that a number lacks. */
   readonly countsSecond: boolean;
   /** The row after the call. */
@@ -39,4 +46,26 @@ export interface FieldUses {
 /** Returns the name under which the uses of a join's condition list a field of its second row. */
 export function rightField(name: string): string {
   return `right.${name}`;
+}
+
+const separator = "\u0000";
+
+/** Returns the name of a value inside a field. Without `name`, it stands for the elements of a list. */
+export function innerField(field: string, name = ""): string {
+  return field + separator + name;
+}
+
+/** Returns the names on the way to a field. An empty one after the first stands for the elements of a list. */
+export function pathOf(field: string): readonly string[] {
+  return field.split(separator);
+}
+
+export function literalOf(value: unknown): Literal | undefined {
+  const type = typeof value;
+  // Readers give bigints beyond this limit among ordinary numbers.
+  if (type === "bigint") return Number.isSafeInteger(Number(value)) ? type : undefined;
+  if (type === "number" || type === "boolean") return type;
+  if (typeof value !== "string") return undefined;
+  if (/^-?\d+(?:\.\d+)?$/.test(value)) return "numeral";
+  return /^(?:true|false)$/i.test(value) ? "truth" : /\d/.test(value) ? "date" : "text";
 }

@@ -83,6 +83,7 @@ interface Notes {
   addCopy(thing: Thing): boolean;
   member(of: Thing, name: string): void;
   field(name: string, isSoleSource: boolean): Thing;
+  inner(of: Thing, name: string | undefined, isSoleSource: boolean): Thing | undefined;
   operate(operator: string, a: Value, b: Value): void;
 }
 
@@ -175,7 +176,8 @@ export class Heap {
     if (thing.is("foreign", "result")) this.note("unknown", "hasState", "draws");
     if (name !== undefined && this.notes?.hasRow(thing))
       found.push(this.notes.field(name, found.length === 0));
-    else if (thing.is("row", "part")) found.push(this.part);
+    else if (thing.is("row", "part"))
+      found.push(this.notes?.inner(thing, name, found.length === 0) ?? this.part);
     if (thing.is("given", "foreign", "result", "data")) found.push(thing);
     if (thing.isOuter && thing !== this.params && !thing.is("numbers")) found.push(this.content);
     return found;

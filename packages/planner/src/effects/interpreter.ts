@@ -163,17 +163,18 @@ export class Interpreter {
         return node.expressions.map(value).at(-1);
       case "ConditionalExpression":
         this.#test(node.test, frame);
-        return union(value(node.consequent), value(node.alternate));
+        return this.#maybe(() => union(value(node.consequent), value(node.alternate)));
       case "LogicalExpression": {
-        const [left, right] = [value(node.left), value(node.right)];
-        if (node.operator === "&&") this.#notes?.test(left, node.left);
-        else this.#notes?.choose(left, right, node.left);
+        const [left, right] = [value(node.left), this.#maybe(() => value(node.right))];
+        if (node.operator === "&&") this.#notes?.test(left);
+        else this.#notes?.choose(left, right);
         return union(left, right);
       }
       case "AssignmentExpression": {
         const [old, given] = [node.operator === "=" ? [] : value(node.left), value(node.right)];
         const isArithmetic = !["=", "||=", "&&=", "??="].includes(node.operator);
         if (isArithmetic) this.#notes?.operate(node.operator.slice(0, -1), old, given);
+        else this.#notes?.test(old);
         this.#writing(node, frame, () =>
           this.#assign(node.left, isArithmetic ? this.#computed : given, frame),
         );
@@ -194,19 +195,22 @@ export class Interpreter {
       if (node.operator === "in") this.#notes?.ask(node.left);
       if (/^[=!]=/.test(node.operator)) heap.compare(left, right, node.operator);
       else this.#notes?.operate(node.operator, left, right);
+      if (/^[-+*/%]/.test(node.operator)) return this.#notes?.derive(this.#computed, [...left, ...right]);
     } else if (node.type === "SwitchStatement") {
       heap.compare(
         value(node.discriminant),
         node.cases.flatMap(({ test }) => value(test)),
       );
+      this.#notes?.branch();
       node.cases.forEach(value);
     } else if (node.type === "UpdateExpression" || node.type === "UnaryExpression") {
       const argument = value(node.argument);
       if (node.operator === "typeof") this.#notes?.operate("typeof", argument, []);
-      if (node.operator === "!") this.#notes?.test(argument, node.argument);
-      if (node.operator === "+") this.#notes?.operate("convert", argument, []);
+      if (node.operator === "!") this.#notes?.test(argument);
+      if (/^[-+~]$/.test(node.operator)) this.#notes?.operate("convert", argument, []);
       if (["++", "--", "delete"].includes(node.operator))
         this.#writing(node, frame, () => this.#assign(node.argument, this.#computed, frame));
+      if (node.operator === "+") return this.#notes?.derive(this.#computed, argument);
     } else if (node.type === "VariableDeclarator") this.#assign(node.id, value(node.init), frame);
     else if (node.type === "FunctionDeclaration") this.#assign(node.id!, this.#closure(node, frame), frame);
     else if (node.type === "ForOfStatement" || node.type === "ForInStatement") {
@@ -230,9 +234,11 @@ export class Interpreter {
       if (node.param) this.#assign(node.param, heap.within([this.#thrown]), frame);
       value(node.body);
     } else {
-      forEachChild(node, (child, place) =>
-        place === "test" ? this.#test(child, frame) : place === "label" || value(child),
-      );
+      forEachChild(node, (child, place) => {
+        if (place === "test") this.#test(child, frame);
+        else if (place !== "label") value(child);
+        if (place === "test") this.#notes?.branch();
+      });
       if (!inert.test(node.type)) return this.#unknown();
     }
     return undefined;
@@ -241,7 +247,11 @@ export class Interpreter {
   /** Evaluates a condition. A field that is tested may be missing on purpose. */
   #test(node: AnyNode, frame: Frame): void {
     const tested = this.#value(node, frame);
-    this.#notes?.test(tested, node);
+    this.#notes?.test(tested);
+  }
+
+  #maybe(evaluate: () => Value): Value {
+    return this.#notes ? this.#notes.inBranch(evaluate) : evaluate();
   }
 
   get #computed(): Value {
@@ -258,19 +268,26 @@ export class Interpreter {
       made.getOrInsertComputed(`${start} ${end} ${kind}`, () => new Thing(kind, isLoaded));
   }
 
-  /** Evaluates a key, and returns its name; `undefined` if it is computed, or may be an index. */
+  /** Evaluates a key, and returns its name. */
   #key(key: AnyNode, isComputed: boolean, frame: Frame): string | undefined {
     if (isComputed) this.#value(key, frame);
-    return nameOf(key, isComputed)?.replace(/^\d+$/, "") || undefined;
+    return keyName(key, isComputed);
+  }
+
+  #derived(result: Value, given: Value): Value {
+    if (!this.#notes || given.length === 0) return result;
+    return this.#notes.derive(result.length === 0 ? this.#computed : result, given);
   }
 
   #member(node: NodeOf<"MemberExpression">, frame: Frame): Value {
     const [heap, object] = [this.#heap, this.#value(node.object, frame)];
-    const name = this.#key(node.property, node.computed, frame);
-    if (node.optional) this.#notes?.operate("??", object, []);
+    const key = node.computed ? this.#value(node.property, frame) : [];
+    const name = keyName(node.property, node.computed);
+    if (node.optional) this.#notes?.test(object);
+    this.#notes?.operate("key", key, []);
     const isWriter =
       writingMethods.test(name ?? "") && object.some((thing) => thing.is("list", "numbers", "data"));
-    if (!isWriter) return heap.read(object, name);
+    if (!isWriter) return this.#derived(heap.read(object, name), key);
     // A method that is passed on, as in `ids.forEach(seen.add, seen)`.
     const method = this.#maker(node, frame)("function");
     method.invoke = ({ self, args }) => {
@@ -317,7 +334,7 @@ export class Interpreter {
       );
     else if (target.type === "ChainExpression") this.#assign(target.expression, value, frame);
     else if (target.type === "AssignmentPattern") {
-      this.#notes?.operate("??", value, []);
+      this.#notes?.test(value);
       this.#assign(target.left, union(value, this.#value(target.right, frame)), frame);
     } else if (target.type === "ArrayPattern") {
       const elements = heap.iterate(value);
@@ -328,7 +345,8 @@ export class Interpreter {
       for (const each of target.properties)
         if (each.type === "RestElement") rest(each, "record");
         else {
-          const field = heap.read(value, this.#key(each.key, each.computed, frame));
+          const read = (): Value => heap.read(value, this.#key(each.key, each.computed, frame));
+          const field = this.#notes?.inPattern(read) ?? read();
           // Beside a rest, a field may be named only to leave it out.
           if (target.properties.at(-1)!.type === "RestElement") this.#notes?.operate("omit", field, []);
           this.#assign(each.value, field, frame);
@@ -395,7 +413,7 @@ export class Interpreter {
     const callee = node.callee.type === "ChainExpression" ? node.callee.expression : node.callee;
     const isMethod = callee.type === "MemberExpression" && node.type === "CallExpression";
     const [name, target] = [calledName(callee), this.#value(isMethod ? callee.object : callee, frame)];
-    if (isMethod && callee.optional) this.#notes?.operate("??", target, []);
+    if (isMethod && callee.optional) this.#notes?.test(target);
     let args = node.arguments.map((each) => this.#value(each, frame));
     if (node.arguments.some(({ type }) => type === "SpreadElement")) {
       args = new Array(argumentsMax).fill(union(...args));
@@ -412,10 +430,14 @@ export class Interpreter {
     if (draws && !target.every(({ invoke }) => invoke)) heap.note("does", "draws");
     const [make, modelled] = [this.#maker(node, frame), this.#notes?.resultOf(node, name, args, heap)];
     if (modelled !== undefined) return modelled;
-    if (!isMethod) return callValue(heap, target, { self: [], args, make }, node.type === "NewExpression");
+    const [call, given] = [{ self: isMethod ? target : [], args, make }, args.flat()];
+    if (!isMethod) return this.#derived(callValue(heap, target, call, node.type === "NewExpression"), given);
     const method = this.#key(callee.property, callee.computed, frame);
     if (method !== undefined) this.#notes?.call(method, target, node, heap);
-    return this.#writing(node, frame, () => callMethod(heap, method, { self: target, args, make }));
+    return this.#derived(
+      this.#writing(node, frame, () => callMethod(heap, method, call)),
+      given,
+    );
   }
 
   #writing<T>(node: AnyNode, { f }: Frame, write: () => T): T {
@@ -466,6 +488,11 @@ export class Interpreter {
     if (f.async || f.params.length >= argumentsMax || (f.generator && heap.isLoading)) return this.#unknown();
     return f.generator ? heap.filled(this.#maker(f.body, frame)("list"), result) : result;
   }
+}
+
+/** Returns `undefined` for a key that is computed, or may be an index. */
+function keyName(key: AnyNode, isComputed: boolean): string | undefined {
+  return nameOf(key, isComputed)?.replace(/^\d+$/, "") || undefined;
 }
 
 function isWithin(inner: FunctionNode, outer: AnyNode): boolean {

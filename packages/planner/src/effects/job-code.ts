@@ -52,6 +52,17 @@ export class JobCode {
     });
   }
 
+  /** Returns the code in which the checks analyze a function. Unlike a plan, they may depend on the values of a script's variables. */
+  checked(f: UserFunction, isWhole = false): JobCode {
+    const tree = this === withoutBundle ? (treeOf(f) as AnyNode | undefined) : undefined;
+    if (tree === undefined || readHelpers === undefined) return this;
+    const { own, whole } = helpers.getOrInsertComputed(f, readHelpers);
+    const source = isWhole ? whole : own;
+    if (source === undefined) return this;
+    if (withHelpers.size >= sourcesMax) withHelpers.clear();
+    return withHelpers.getOrInsertComputed(source, () => new JobCode(() => source));
+  }
+
   #answer(question: Question, f: UserFunction, plain: PlainArguments): Effects {
     const tree = treeOf(f) as AnyNode | undefined;
     if (tree === undefined) return natives.get(f) ?? unknown;
@@ -85,6 +96,22 @@ function parsed(bundle: string): { readonly scopes: Scopes; readonly packages: s
 
 /** Analyzes functions by their own source alone, as in a script. */
 export const withoutBundle: JobCode = new JobCode(() => "");
+
+/** Modules that have a function with its helpers and constants. `own` has only those of its file. Undefined if it has none. */
+export interface Helpers {
+  readonly own?: string | undefined;
+  readonly whole?: string | undefined;
+}
+
+const sourcesMax = 1_000;
+const helpers = new WeakMap<UserFunction, Helpers>();
+const withHelpers = new Map<string, JobCode>();
+let readHelpers: ((f: UserFunction) => Helpers) | undefined;
+
+/** A script has no bundle, so its host must find the helpers of its functions. */
+export function findHelpersWith(read: (f: UserFunction) => Helpers): void {
+  readHelpers = read;
+}
 
 const bundled = new WeakMap<object, JobCode>();
 

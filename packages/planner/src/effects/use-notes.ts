@@ -3,7 +3,15 @@
  * literal is an abstract object too. A use counts only if its operand can be nothing but that field.
  */
 import { type AnyNode, nameOf } from "../source/syntax-tree.js";
-import type { FieldUse, FieldUses, Operand, Origins } from "./field-uses.js";
+import {
+  type FieldUse,
+  type FieldUses,
+  innerField,
+  literalOf,
+  type Operand,
+  type Origins,
+  pathOf,
+} from "./field-uses.js";
 import { type Heap, Thing, type Value } from "./heap.js";
 
 type CallNode = Extract<AnyNode, { type: "CallExpression" | "NewExpression" }>;
@@ -12,6 +20,11 @@ const converting =
   /^(?:Number|String|Date(\.\w+)?|parse\w+|Math\.\w+|encode\w+|JSON\.stringify)$|^(?:Instant|Plain\w+|ZonedDateTime)\.(?:compare|from)$|(?:^|\.)test$/;
 
 const makingTemporal = /^(?:Instant|Plain\w+|ZonedDateTime)\.from\w*$/;
+
+const testing = /^(?:Boolean|is(?:NaN|Finite)|Number\.is\w+|Array\.isArray)$/;
+
+/** Deeper values are not followed, because a recursive helper would have no end. */
+const pathLengthMax = 5;
 
 export class UseNotes {
   /** Any primitive that the function computes. */
@@ -26,7 +39,16 @@ export class UseNotes {
   readonly #literals = new Map<Operand, Thing>();
   /** The objects into which the row is spread. */
   readonly #copies = new Set<Thing>();
-  readonly #arguments = new Map<AnyNode, Value>();
+  /** For each field, what stands for the values that are computed or looked up with it. */
+  readonly #derived = new Map<string, Thing>();
+  readonly #derivedFrom = new Map<Thing, string>();
+  readonly #asked = new Set<string>();
+  readonly #unpacked = new Set<string>();
+  #certain = new Set<string>();
+  /** The number of conditions and patterns around the current expression. */
+  #conditions = 0;
+  #patterns = 0;
+  #hasBranches = false;
   #uses: FieldUse[] = [];
   #reads = new Set<string>();
   #countsSecond = false;
@@ -40,14 +62,33 @@ export class UseNotes {
   /** Call it before each pass, because only the last one has all values. */
   restart(): void {
     [this.#uses, this.#reads, this.#countsSecond] = [[], new Set(), false];
+    [this.#certain, this.#conditions] = [new Set(), 0];
   }
 
   literal(value: unknown): Value {
-    if (value === null) return [];
-    const type = typeof value;
-    const kind = type === "string" ? (/\d/.test(String(value)) ? "date" : "text") : type;
-    if (kind !== "date" && kind !== "text" && kind !== "number" && kind !== "bigint") return [this.computed];
-    return this.#literalOf(kind);
+    const kind = literalOf(value);
+    return value === null ? [] : kind === undefined ? [this.computed] : this.#literalOf(kind);
+  }
+
+  /** Notes that the rest of the function may not run. */
+  branch(): void {
+    this.#conditions += 1;
+    this.#hasBranches = true;
+  }
+
+  /** Evaluates an expression that only some calls reach. */
+  inBranch(evaluate: () => Value): Value {
+    this.branch();
+    const value = evaluate();
+    this.#conditions -= 1;
+    return value;
+  }
+
+  inPattern(read: () => Value): Value {
+    this.#patterns += 1;
+    const value = read();
+    this.#patterns -= 1;
+    return value;
   }
 
   #literalOf(kind: Operand & string): Value {
@@ -69,13 +110,43 @@ export class UseNotes {
 
   field(name: string, isSoleSource: boolean): Thing {
     if (isSoleSource) this.#reads.add(name);
+    if (this.#patterns > 0) this.#unpacked.add(name);
+    else if (this.#conditions === 0) this.#certain.add(name);
     return this.#tagIn(this.#tags, name);
+  }
+
+  /** Returns what stands for a member of a field, or without a name for its elements; undefined if `of` is no field. */
+  inner(of: Thing, name: string | undefined, isSoleSource: boolean): Thing | undefined {
+    const field = this.#fieldsOf.get(of);
+    if (field === undefined || this.#tags.get(field) !== of || pathOf(field).length === pathLengthMax)
+      return undefined;
+    return this.field(innerField(field, name), isSoleSource && name !== undefined);
+  }
+
+  /** Marks a result as coming from the fields among `given`, so that a later test of it, as in `Number(row.fee) || 0`, counts for them. */
+  derive(result: Value, given: Value): Value {
+    const isTraced = (thing: Thing): boolean =>
+      this.#fieldsOf.has(thing) || this.hasRow(thing) || (thing.is("record") && !thing.isOuter);
+    if (result.some(isTraced)) return result;
+    const marks = given.flatMap((thing) => {
+      const field = this.#fieldsOf.get(thing) ?? this.#derivedFrom.get(thing);
+      if (field === undefined) return [];
+      const mark = this.#derived.getOrInsertComputed(field, () => new Thing("data"));
+      this.#derivedFrom.set(mark, field);
+      return mark;
+    });
+    return [...new Set([...result, ...marks])];
+  }
+
+  #add(use: FieldUse): void {
+    this.#uses.push(use);
+    if (this.#conditions === 0) this.#certain.add(use.field);
   }
 
   /** Returns what stands for an expression that gives no object. */
   primitiveOf(node: AnyNode): Value {
     if (node.type === "TemplateLiteral")
-      return this.literal(node.expressions.length > 0 ? "0" : node.quasis[0]!.value.raw);
+      return this.literal(node.expressions.length > 0 ? "a0" : node.quasis[0]!.value.raw);
     if (node.type === "UnaryExpression" && node.operator === "void") return [];
     if (node.type === "UnaryExpression" && node.operator === "-" && node.argument.type === "Literal")
       return this.literal(node.argument.value);
@@ -96,8 +167,7 @@ export class UseNotes {
     [first = [], ...others]: readonly Value[],
     heap: Heap,
   ): Value | undefined {
-    this.#arguments.set(call, [...first, ...others.flat()]);
-    if (name === "Boolean") this.#addAll(first, "tested result");
+    if (testing.test(name)) this.test(first);
     if (converting.test(name)) this.#addAll(heap.within(first), "convert");
     const field = name === "Date" && others.length === 0 ? this.#fieldIn(first) : undefined;
     if (field !== undefined) return [this.#tagIn(this.#dates, field)];
@@ -116,33 +186,36 @@ export class UseNotes {
 
   operate(operator: string, a: Value, b: Value): void {
     const operation = operator.replace(/^[<>]=?$/, "<").replace(/^!=/, "==");
+    // As in `rate === undefined`.
+    if (/^(?:===?|typeof)$/.test(operation) && (a.length === 0 || b.length === 0)) this.test([...a, ...b]);
     for (const [own, other] of [
       [a, b],
       [b, a],
     ] as const) {
-      const [field, operand] = [this.#fieldIn(own), this.#operandIn(other)];
+      const [field, operand] = [this.#fieldIn(own), this.#operandIn(other, operation)];
       const isConverted = field !== undefined && own.includes(this.#dates.get(field)!);
-      if (field !== undefined && !isConverted) this.#uses.push({ field, operation, operand });
+      if (field !== undefined && !isConverted) this.#add({ field, operation, operand });
       const isArithmetic = /^[-*/%<]$/.test(operation) || operand === "number";
       if (isArithmetic && own.length === 1 && own[0] === this.second) this.#countsSecond = true;
     }
   }
 
   /** Notes that fields may be missing on purpose, because a value is tested or has a default. It may be one of several fields. */
-  test(value: Value, node?: AnyNode): void {
+  test(value: Value): void {
     this.#addAll(value, "??");
-    // As in `Number(row.fee) || 0`.
-    if (node !== undefined) this.#addAll(this.#arguments.get(node) ?? [], "tested result");
+    for (const thing of value)
+      if (this.#derivedFrom.has(thing))
+        this.#add({ field: this.#derivedFrom.get(thing)!, operation: "tested result" });
   }
 
   #addAll(value: Value, operation: string): void {
     for (const thing of value)
-      if (this.#fieldsOf.has(thing)) this.#uses.push({ field: this.#fieldsOf.get(thing)!, operation });
+      if (this.#fieldsOf.has(thing)) this.#add({ field: this.#fieldsOf.get(thing)!, operation });
   }
 
   /** Notes `a ?? b` and the like. If both are fields, they are two names for the same thing. */
-  choose(a: Value, b: Value, left: AnyNode): void {
-    this.test(a, left);
+  choose(a: Value, b: Value): void {
+    this.test(a);
     if (a.some((thing) => this.#fieldsOf.has(thing))) this.#addAll(b, "tested result");
   }
 
@@ -156,7 +229,7 @@ export class UseNotes {
 
   /** Notes a test whether the row has a field, as with `in` or `Object.hasOwn`. */
   ask(key: AnyNode | undefined): void {
-    if (key?.type === "Literal") this.#uses.push({ field: String(key.value), operation: "??" });
+    if (key?.type === "Literal") this.#asked.add(String(key.value));
   }
 
   call(method: string, self: Value, { arguments: given }: CallNode, heap: Heap): void {
@@ -177,7 +250,14 @@ export class UseNotes {
   }
 
   end(result: Value, heap: Heap): FieldUses {
-    this.#addAll(heap.within(result), "result");
+    if (this.#hasBranches) this.branch();
+    this.#addAll(result, "returned");
+    this.#addAll(
+      heap.within(result).filter((thing) => !result.includes(thing)),
+      "result",
+    );
+    for (const field of this.#reads)
+      if (this.#asked.has(pathOf(field).at(-1)!)) this.#add({ field, operation: "??" });
     const objects = result.filter((thing) => this.hasRow(thing) || (thing.is("record") && !thing.isOuter));
     const isKnown = objects.length > 0 && objects.length === result.length;
     const returnsSecond = objects.some(({ fields }) =>
@@ -187,6 +267,8 @@ export class UseNotes {
     return {
       reads: this.#reads,
       uses: this.#uses,
+      certain: this.#certain,
+      unpacked: this.#unpacked,
       countsSecond: (this.#countsSecond || returnsSecond) && !this.#isSecondObject,
       row: { ...row, isComplete: row.isComplete && !heap.hasRowEscaped },
       result: isKnown ? this.#originsOf(objects) : undefined,
@@ -200,10 +282,13 @@ export class UseNotes {
     );
     const heldIn = (name: string): Value =>
       objects.flatMap((thing) => [...(thing.fields.get(name) ?? []), ...this.#inherited(thing, name)]);
-    const originOf = (value: Value): string | undefined =>
-      value.some((thing) => this.isLiteral(thing) || [...this.#dates.values()].includes(thing))
-        ? undefined
-        : this.#fieldIn(value);
+    const originOf = (value: Value): string | undefined => {
+      const isMade = value.some(
+        (thing) => this.isLiteral(thing) || [...this.#dates.values()].includes(thing),
+      );
+      const field = isMade ? undefined : this.#fieldIn(value);
+      return field !== undefined && pathOf(field).length === 1 ? field : undefined;
+    };
     return {
       fields: new Map([...names].map((name) => [name, originOf(heldIn(name))])),
       keepsOthers: objects.some((thing) => this.hasRow(thing)),
@@ -235,9 +320,15 @@ export class UseNotes {
   }
 
   /** In a lookup such as `[2023, 2024].includes(row.year)`, the value has the container beside its elements. */
-  #operandIn(value: Value): Operand | undefined {
-    const field = this.#fieldIn(value);
+  #operandIn(all: Value, operation: string): Operand | undefined {
+    const field = this.#fieldIn(all);
     if (field !== undefined) return { field };
+    // A sum that begins as a number is meant to stay one.
+    const value = all.filter(
+      (thing) => !this.#derivedFrom.has(thing) && !(operation === "+" && thing === this.computed),
+    );
+    if (value.length < all.length && operation !== "+" && value.some((thing) => this.isLiteral(thing)))
+      return undefined;
     if (
       value.length > 0 &&
       value.every((thing) => thing.is("foreign", "content") || (thing.isOuter && thing.is("data")))

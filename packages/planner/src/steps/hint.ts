@@ -7,7 +7,8 @@ import type { StepKind } from "../step-kind.js";
 export interface HintStep {
   readonly type: "hint";
   readonly of: number;
-  readonly hint: "broadcast" | "persist" | "needs" | "pipelined";
+  /** `unsorted` takes the place of a sort that nothing needs. */
+  readonly hint: "broadcast" | "persist" | "needs" | "pipelined" | "unsorted";
   /** Set only if `hint` is `needs`. */
   readonly resources?: Resources;
 }
@@ -25,7 +26,7 @@ export const hint: StepKind<HintStep> = {
   operands: undefined,
   types: sameTypes,
   size: sameSize,
-  keepsGroups: undefined,
+  keepsGroups: ({ hint }) => hint === "unsorted",
   describe: ({ hint }) =>
     hint === "pipelined"
       ? "pipelined (a job keeps its barriers: each async step takes all its rows first)"

@@ -13,6 +13,8 @@ export interface OrderByStep {
   readonly fields: readonly string[];
   /** The direction of each field in `fields`. */
   readonly descending: readonly boolean[];
+  /** Set if the planner has added it, and may drop it again (see `builder/restored-order.ts`). */
+  readonly isRestoring?: true;
 }
 
 /**
