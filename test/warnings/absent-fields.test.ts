@@ -51,24 +51,10 @@ describe.each([
     expect(await read([{ id: 1, voucher: "A" }], [{ id: 2, voucherCode: "B" }])).toHaveLength(1);
   });
 
-  it("gets one warning if none has it", async () => {
+  it("gets only advice, once, if none has it", async () => {
     expect(await read([{ id: 1, town: "Ulm" }], [{ id: 2, rebate: "A" }])).toEqual([
-      expect.stringMatching(/^COLUMN_MISSING .*"voucher".*"town"/),
+      expect.stringMatching(/^COLUMN_ADDED .*"voucher".*"town"/),
     ]);
-  });
-
-  it("gets only advice if none has it, and a function allows for that", async () => {
-    const fields = { id: "number", voucher: "string?" };
-    const rows: Any = from(await folderOf(extension, [{ id: 1, town: "Ulm" }]), (format as Any)({ fields }));
-    const codesOf = async (chain: Any) => (await savedRows(chain)).codes;
-    expect(await codesOf(rows.map((row: Any) => row.voucher ?? "none"))).toEqual(["FIELD_UNCHECKED"]);
-    const tested = rows.filter((row: Any) => !row.voucher);
-    for (const chain of [
-      tested,
-      tested.map((row: Any) => `${row.voucher}`),
-      tested.groupBy([], { n: (fanfold as Any).countDistinct("voucher") }),
-    ])
-      expect(await codesOf(chain)).toEqual(["COLUMN_MISSING"]);
   });
 
   it("gets a warning if one of them has a similar name", async () => {
@@ -219,10 +205,10 @@ it("a file that is split among tasks is judged with the other files", async () =
       job,
       `import { csv, from } from "fanfold"; export default from(${JSON.stringify(dir)}, csv({ fields: { id: "int32", ${name}: "string?" } }));`,
     );
-    const run = await fanfold.runJob(job, { out: join(dir, `../${name}`), workers: 1, splitBytes: 4096, failOnWarnings: false });
+    const run = await fanfold.runJob(job, { out: join(dir, `../${name}`), workers: 1, splitBytes: 4096 });
     outcomes.push((await run.result().finally(() => run.close())).warningCodes ?? []);
   }
-  expect(outcomes).toEqual([[], ["COLUMN_MISSING"]]);
+  expect(outcomes).toEqual([[], ["COLUMN_ADDED"]]);
 });
 
 it("a misspelled rank fails a grouping by a computed key, but a getter is found", async () => {

@@ -67,7 +67,8 @@ export function absenceOf(
     if (array === undefined) origins.push({ of, field, ...(hasColumns && { hasColumns }) });
     else if (!isAbsentFrom(array, pathOf(field), names)) return undefined;
   }
-  return { origins, names: [...names], isUneven };
+  // If the rows are known to lack the outer field, its own read is judged.
+  return isUneven || pathOf(wanted).length === 1 ? { origins, names: [...names], isUneven } : undefined;
 }
 
 function mayAdd(f: UserFunction, name: string, { code }: PipelineSteps): boolean {

@@ -1,27 +1,18 @@
 /** Judges a function's reads of fields that no row has. Such a read stops the run, unless the function allows for it. */
-import {
-  aggregatorOfField,
-  fieldAdvice,
-  fieldsTakenBy,
-  nearestField,
-  partsWithin,
-  type WarningCode,
-} from "@fanfold/job";
-import { noDecisions } from "./decisions.js";
+import { aggregatorOfField, fieldAdvice, nearestField, partsWithin, type WarningCode } from "@fanfold/job";
 import { type FieldUse, type FieldUses, pathOf } from "./effects/field-uses.js";
-import type { PipelineSteps, Step } from "./pipeline-steps.js";
+import type { Step } from "./pipeline-steps.js";
 import { shown } from "./schema.js";
-import { TopFunctions } from "./source/syntax-tree.js";
 import { kindOf } from "./steps/known-steps.js";
-import { rowFunctionsOf, tracedRows } from "./traced-rows.js";
 import { type UserFunction, unwrapped } from "./user-function.js";
 
 /** `unknown`: the value goes to code that may have a default for it. */
 export type Need = "needed" | "unknown" | "allowed";
 
-/** Compilers turn a default into a comparison with undefined. */
+/** Compilers turn a default into a comparison with undefined. `=== true` is the usual way to ask for an optional flag. */
 export const isTest = ({ operation, operand }: FieldUse): boolean =>
-  /^(?:typeof|instanceof|\?\?)$/.test(operation) || (operation.startsWith("==") && !operand);
+  /^(?:typeof|instanceof|\?\?)$/.test(operation) ||
+  (operation.startsWith("==") && (!operand || operand === "boolean"));
 
 /** @param isPredicate whether only the truth of the result counts, so that `(row) => row.error` is a test */
 export function needOf(field: string, { uses }: FieldUses, isPredicate = false): Need {
@@ -89,36 +80,4 @@ export function lackAmong(
   const isPrefixed = use.prefixes.some((prefix) => prefix + meant === field);
   const reason = isPrefixed ? " A prefix renames only the fields that both sides of its join have." : "";
   return { code, text: `${lackText(field)}${reason} ${fieldAdvice(names, meant)}` };
-}
-
-/** See `ColumnNeeds`. */
-export function allowsAbsence(pipeline: PipelineSteps, field: string): boolean {
-  const traced = tracedRows(pipeline);
-  const namesAt = (id: number): readonly string[] =>
-    [...(traced[id]?.types ?? [])].flatMap(([name, { origin }]) => (origin?.field === field ? name : []));
-  const place = {
-    steps: pipeline.steps,
-    decided: noDecisions,
-    top: new TopFunctions(""),
-    isInInputOrder: () => true,
-  };
-  // For each step or function that reads the field, whether it tests it.
-  const tests = pipeline.steps.flatMap((step, id) => {
-    const [kind, functions] = [kindOf(step), rowFunctionsOf(step)];
-    const names = kind.inputs(step).flatMap(namesAt);
-    const read =
-      functions.length === 0
-        ? kind.uses?.(step, new Set(), { ...place, id })
-        : kind.aggregators?.(step).flatMap(fieldsTakenBy);
-    return [
-      ...[...(read ?? [])].filter((name) => names.includes(name)).map(() => false),
-      ...functions
-        .flatMap((f) => pipeline.code.checked(f).usesOf(f) ?? [])
-        .filter(({ reads }) => names.some((name) => reads.has(name)))
-        .map(({ uses }) => uses.some((use) => isTest(use) && names.includes(use.field))),
-    ];
-  });
-  return (
-    tests.length > 0 && !tests.includes(false) && pipeline.outputs.every(({ of }) => namesAt(of).length === 0)
-  );
 }

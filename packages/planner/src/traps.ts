@@ -5,15 +5,7 @@ import { atSite } from "./call-site.js";
 import { cannot } from "./effects/effects.js";
 import { type FieldUses, pathOf, rightField } from "./effects/field-uses.js";
 import { type Absence, absenceOf } from "./field-origins.js";
-import {
-  allowsAbsence,
-  isPredicateOf,
-  lackAmong,
-  lackText,
-  meantField,
-  type Need,
-  needOf,
-} from "./missing-fields.js";
+import { isPredicateOf, lackAmong, lackText, meantField, type Need, needOf } from "./missing-fields.js";
 import type { PipelineSteps, Step, StepOutput } from "./pipeline-steps.js";
 import { shown } from "./schema.js";
 import { fieldsReturnedBy } from "./source/function-fields.js";
@@ -66,8 +58,6 @@ export interface ColumnNeeds {
   readonly reads: readonly FieldRead[];
   /** The step of the input. */
   readonly of: number;
-  /** Whether a declared field is read only by functions that test it or give it a default, and no output has it. */
-  allowsAbsence(field: string): boolean;
   /** Returns how the functions need a field that is not among `reads`. */
   needOf(field: string): Need;
 }
@@ -76,13 +66,13 @@ export function columnNeeds(pipeline: PipelineSteps, of: number): ColumnNeeds {
   const reads = trapsOf(pipeline).reads.filter(({ origins }) =>
     origins.some((each) => each.of === of && each.hasColumns),
   );
-  return { reads, of, allowsAbsence: (field) => allowsAbsence(pipeline, field), needOf: () => "unknown" };
+  return { reads, of, needOf: () => "unknown" };
 }
 
 /** @param uses are those of the job's `map` */
 export function columnNeedsOfJob(uses: () => FieldUses | undefined): ColumnNeeds {
   const need = (field: string, own = uses()): Need => (own === undefined ? "unknown" : needOf(field, own));
-  return { reads: [], of: 0, allowsAbsence: () => false, needOf: need };
+  return { reads: [], of: 0, needOf: need };
 }
 
 const secondIsNoIndex =

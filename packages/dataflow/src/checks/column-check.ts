@@ -48,7 +48,7 @@ export function columnCheck(observer: Observer, needs: ColumnNeeds | undefined):
     for (const field of file.present) present.add(field);
     for (const field of file.absent.filter((name) => !absent.has(name)))
       absent.set(field, {
-        code: needs?.allowsAbsence(field) ? "FIELD_UNCHECKED" : "COLUMN_MISSING",
+        code: "COLUMN_ADDED",
         text: `${file.kind}: undefined in all rows of all files: ${noSuchField(field, file.names)}`,
       });
     for (const search of searches) {

@@ -42,10 +42,15 @@ export function withOrderRestored(list: StepList, id: number): number {
 type Wanted = "all" | "groups" | undefined;
 
 function orderUsedBy(step: Step, wanted: Wanted): Wanted {
-  const parts = kindOf(step).aggregators?.(step).flatMap((by) => partsWithin(by));
-  if (step.type === "window" || step.type === "distinctOn") return step.order.length === 0 ? "groups" : undefined;
+  const parts = kindOf(step)
+    .aggregators?.(step)
+    .flatMap((by) => partsWithin(by));
+  if (step.type === "window" || step.type === "distinctOn")
+    return step.order.length === 0 ? "groups" : undefined;
   if (parts !== undefined) {
-    const isOrdered = parts.some(({ by }) => /^(?:first|last|collect)$/.test(by.kind) || aggregatorFacts(by).state === "custom");
+    const isOrdered = parts.some(
+      ({ by }) => /^(?:first|last|collect)$/.test(by.kind) || aggregatorFacts(by).state === "custom",
+    );
     return isOrdered ? "groups" : undefined;
   }
   if (kindOf(step).rows?.keepsOrder) return step.effects.hasState === "does" ? "all" : wanted;
@@ -54,7 +59,10 @@ function orderUsedBy(step: Step, wanted: Wanted): Wanted {
 
 /** Such a step sorts each group itself, and that later order counts within groups. */
 function sortsGroups(step: Step): boolean {
-  return step.type === "joinAsOf" || ((step.type === "window" || step.type === "distinctOn") && step.order.length > 0);
+  return (
+    step.type === "joinAsOf" ||
+    ((step.type === "window" || step.type === "distinctOn") && step.order.length > 0)
+  );
 }
 
 export function dropNeedlessSorts({ steps }: StepList, outputs: readonly StepOutput[]): void {
@@ -62,8 +70,19 @@ export function dropNeedlessSorts({ steps }: StepList, outputs: readonly StepOut
   const wanted = new Map<number, Wanted>(outputs.map(({ of }) => [of, "all"]));
   for (const [id, step] of [...steps.entries()].reverse()) {
     const own = wanted.get(id);
-    if (step.type === "orderBy" && step.isRestoring && own !== "all" && (!own || sortsGroups(steps[step.of]!))) {
-      const { name: _name, fields: _fields, descending: _descending, isRestoring: _isRestoring, ...rest } = step;
+    if (
+      step.type === "orderBy" &&
+      step.isRestoring &&
+      own !== "all" &&
+      (!own || sortsGroups(steps[step.of]!))
+    ) {
+      const {
+        name: _name,
+        fields: _fields,
+        descending: _descending,
+        isRestoring: _isRestoring,
+        ...rest
+      } = step;
       steps[id] = { ...rest, type: "hint", hint: "unsorted" };
     } else
       for (const input of kindOf(step).inputs(step))

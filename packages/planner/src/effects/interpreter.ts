@@ -17,7 +17,7 @@ import { fillsCache } from "./caches.js";
 import { type Answer, allAnswers, type Effects, effectNames, type PlainArguments } from "./effects.js";
 import type { FieldUses } from "./field-uses.js";
 import { type Call, Heap, type Kind, Thing, union, type Value } from "./heap.js";
-import type { Scopes, Variable } from "./scopes.js";
+import { isParams, type Scopes, type Variable } from "./scopes.js";
 import { UseNotes } from "./use-notes.js";
 
 type NodeOf<T extends AnyNode["type"]> = Extract<AnyNode, { type: T }>;
@@ -497,14 +497,4 @@ function keyName(key: AnyNode, isComputed: boolean): string | undefined {
 
 function isWithin(inner: FunctionNode, outer: AnyNode): boolean {
   return outer.start <= inner.start && inner.end <= outer.end;
-}
-
-/** Whether a variable is the `params` of `plan(inputs, { params })`. */
-function isParams({ name, owner, definitions }: Variable): boolean {
-  const tools =
-    "params" in owner && definitions.length === 1 && definitions[0] === owner ? owner.params[1] : undefined;
-  const params = (tools?.type === "ObjectPattern" ? tools.properties : []).find(
-    (each) => each.type === "Property" && nameOf(each.key, each.computed) === "params",
-  );
-  return params !== undefined && leavesOf(params).some((leaf) => nameOf(leaf, false) === name);
 }

@@ -192,3 +192,13 @@ export class Scopes {
     }
   }
 }
+
+/** Whether a variable is the `params` of `plan(inputs, { params })`. */
+export function isParams({ name, owner, definitions }: Variable): boolean {
+  const tools =
+    "params" in owner && definitions.length === 1 && definitions[0] === owner ? owner.params[1] : undefined;
+  const params = (tools?.type === "ObjectPattern" ? tools.properties : []).find(
+    (each) => each.type === "Property" && nameOf(each.key, each.computed) === "params",
+  );
+  return params !== undefined && leavesOf(params).some((leaf) => nameOf(leaf, false) === name);
+}
