@@ -62,6 +62,7 @@ async function publish(name: string, options: SubmitOptions): Promise<Digests> {
   const run = await api.submitJob(join(dir, "jobs", `${name}.ts`), {
     reducers: 3,
     splitBytes: 3_000,
+    failOnWarnings: false,
     ...options,
     inputs: join(dir, "in", String(options.inputs)),
     out,

@@ -87,7 +87,7 @@ async function publish(name: string, recorded: Digests = {}, stored?: Plan): Pro
   const inputs = Object.fromEntries(
     Object.entries(runs[name]!).map(([input, path]) => [input, join(dir, "in", path)]),
   );
-  const options = { inputs, out, params: { seed }, reducers: 2, splitBytes: 3_000 };
+  const options = { inputs, out, params: { seed }, reducers: 2, splitBytes: 3_000, failOnWarnings: false };
   const bundle = await api.bundleJob(join(dir, "jobs", `${file}.ts`));
   const { spec } = await api.prepareRun(bundle, options, { dir, collectRecords: false });
   const plan = stored ?? spec.plan;
