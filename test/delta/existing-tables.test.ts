@@ -158,7 +158,7 @@ it("refuses a variant column only if it is read", async () => {
   ];
   writeFileSync(logPath(path, 1), actions.map((action) => JSON.stringify(action)).join("\n"));
   expect(await from(path, delta({ fields: { id: "bigint?" } })).toArray()).toEqual([{ id: 1n }]);
-  expect(await from(path).select("id").toArray()).toEqual([{ id: 1n }]);
+  expect(await from(path).select("id").toArray()).toEqual([{ id: 1 }]);
   await expect(from(path).toArray()).rejects.toThrow('"payload" has the type variant');
 });
 

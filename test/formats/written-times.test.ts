@@ -208,7 +208,10 @@ describe.runIf(hasPython(["pyarrow", "deltalake"], "written times"))("with pyarr
 
     const [other, writer] = [newPath(), parquet({ fields: { at: "timestamp" } })];
     await from([{ at: millis }]).save(other, writer, append);
-    expect((await from([{ at: micros }]).save(other, writer, append)).warningCodes).toContain("OUTPUT_FORM");
+    const confirmed = { ...append, ignoreWarnings: ["SCHEMAS_DIFFER"] } as const;
+    expect((await from([{ at: micros }]).save(other, writer, confirmed)).warningCodes).toContain(
+      "OUTPUT_FORM",
+    );
     expect(await leavesIn([other, "parquet"])).toEqual({
       at: [ms, us, inMicros[0], "2026-03-02 10:00:00.123Z"],
     });

@@ -148,9 +148,8 @@ describe("an aggregator in a constant", () => {
   });
 
   it("can still be replaced by another, or be chosen from a table", async () => {
-    let by = mean("n");
-    by = sum("n");
-    const plain: Aggregator<{ n: number }, number> = by;
+    let plain: Aggregator<{ n: number }, number> = sum("n");
+    plain = mean("n");
     const figure = (how: "sum" | "mean") =>
       from([{ n: 4 }]).groupBy([], { plain, chosen: { sum, mean }[how]("n") });
     expect(await only(figure("sum"))).toEqual({ plain: 4, chosen: 4 });

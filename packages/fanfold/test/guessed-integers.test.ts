@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { surveyInput } from "@fanfold/tables";
-import { arrow, delta, from, guess, list, parquet, struct } from "fanfold";
+import { arrow, delta, from, guess, list, parquet, struct, sum } from "fanfold";
 import { afterAll, expect, it } from "vitest";
 
 const home = mkdtempSync(join(tmpdir(), "fanfold-integers-"));
@@ -27,6 +27,8 @@ it.each([
   expect(await rows.toArray()).toEqual([{ year: 2024, id: large, legs: [{ km: 3 }] }]);
   await rows.orderBy("year").save(copy);
   expect(await typesIn(copy)).toEqual(["bigint", "bigint", "bigint"]);
+  await rows.groupBy([], { years: sum("year") }).save(copy, { force: true });
+  expect(await typesIn(copy)).toEqual(["bigint"]);
 });
 
 it("refuses a large integer after the sample, unless no step uses it", async () => {

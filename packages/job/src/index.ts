@@ -357,7 +357,7 @@ export {
   type WindowCall,
   type WindowFunction,
 } from "./pipeline/window-functions.js";
-export { plainRow } from "./plain-row.js";
+export { plainRow, withLostFields } from "./plain-row.js";
 export {
   compilePlan,
   type Exchange,

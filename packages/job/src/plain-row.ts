@@ -1,8 +1,9 @@
 /** Turns a class instance into a plain row, for the first step that copies or stores it. */
+import { FanfoldError } from "./errors/fanfold-error.js";
 import { savedForm } from "./saved-form.js";
 import { hasFields, hasToJson } from "./values/built-in-values.js";
 import { gettersOfClass, hiddenStateOf } from "./values/hidden-state.js";
-import { hasMoreThanFields, privateState, withLostFields } from "./values/instance-copy.js";
+import { hasMoreThanFields, lostFields, privateState } from "./values/instance-copy.js";
 import { isMissing } from "./values/key-order.js";
 import { isPromiseObject, isRootPrototype } from "./values/realms.js";
 
@@ -44,4 +45,31 @@ function hasValue(row: object, name: string): boolean {
   } catch {
     return true;
   }
+}
+
+/** Marks those of `names` as lost that a new row lacks, and returns the row. */
+export function withLostFields<T extends object>(row: T, names: readonly string[]): T {
+  const lost = [...new Set(names)].filter((name) => !(name in row) && name !== "then" && name !== "toJSON");
+  if (lost.length === 0) return row;
+  for (const name of lost) Object.defineProperty(row, name, accessors.getOrInsertComputed(name, accessorOf));
+  return Object.defineProperty(row, lostFields, { value: lost });
+}
+
+/** Rows keep one shape in V8 only if they share their accessors. */
+const accessors = new Map<string, PropertyDescriptor>();
+
+function accessorOf(name: string): PropertyDescriptor {
+  return {
+    configurable: true,
+    get(): never {
+      throw new FanfoldError(
+        "JOB_INVALID",
+        `The field "${name}" is a getter or a hidden field of a class instance. A step that copies or stores rows has made that a plain row, with the fields of its toJSON() or else its own. Before that step, add withFields({ ${JSON.stringify(name)}: (row) => row[${JSON.stringify(name)}] }).`,
+        { details: { function: "map", retry: "never", field: name } },
+      );
+    },
+    set(this: object, value: unknown): void {
+      Object.defineProperty(this, name, { value, writable: true, enumerable: true, configurable: true });
+    },
+  };
 }

@@ -98,6 +98,7 @@ export function typeOfResult(
   // The values alone would not tell the type, because a sum without values is the number 0.
   if (by.kind === "sum" && taken?.isDecimal === true && !isAssumed(taken) && isDecimalType(taken.type))
     return { ...taken, type: `decimal(${decimalDigitsMax},${digitsOf(taken.type).scale})` };
+  if (by.kind === "sum" && taken?.isInt64) return taken;
   const { result } = aggregatorFacts(by);
   if (result === "count") return counted;
   if (result === "number") return { type: "number" };

@@ -1,5 +1,5 @@
 import { copyOfDate } from "./dates.js";
-import { isInstanceCopy, lostFieldsOf, withLostFields } from "./instance-copy.js";
+import { isInstanceCopy, lostFields, lostFieldsOf } from "./instance-copy.js";
 import { KeyMap } from "./key-map.js";
 import { isRawJson } from "./raw-json.js";
 import { builtInNameOf, isMapObject, isRootPrototype, isSetObject } from "./realms.js";
@@ -14,7 +14,12 @@ const depthMax = 256;
 export function copyOf<T>(value: T, depth = 0): T {
   if (typeof value !== "object" || value === null || depth > depthMax) return value;
   const copy = copyWith(value, (part) => copyOf(part, depth + 1));
-  return isInstanceCopy(value) ? withLostFields(copy, lostFieldsOf(value)) : copy;
+  if (!isInstanceCopy(value)) return copy;
+  for (const name of [...lostFieldsOf(value), lostFields]) {
+    const lost = Object.getOwnPropertyDescriptor(value, name);
+    if (lost !== undefined) Object.defineProperty(copy, name, lost);
+  }
+  return copy;
 }
 
 function copyWith<T extends object>(value: T, inner: (part: unknown) => unknown): T {

@@ -22,7 +22,6 @@ export {
   isLiteral,
   lostFields,
   lostFieldsOf,
-  withLostFields,
 } from "./instance-copy.js";
 export type { Emit, Key } from "./key.js";
 export { KeyMap } from "./key-map.js";
