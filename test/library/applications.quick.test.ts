@@ -53,7 +53,7 @@ describe("the objects of another realm", () => {
     }
     const onWarning = vi.fn();
     const rows = from([8, 3].map((ms) => ({ at: new Shifted(ms) })));
-    expect(await rows.orderBy("at").toArray({ onWarning })).toEqual([
+    expect(await rows.orderBy("at").toArray({ onWarning, failOnWarnings: false })).toEqual([
       { at: new Date(3) },
       { at: new Date(8) },
     ]);
