@@ -116,7 +116,8 @@ it("warns about a lost exact time only if it is written as an integer", async ()
   writeFileSync(join(dir, "times.csv"), "seen\n2020-05-06T07:08:09.000001Z\n");
   const times = from(join(dir, "times.csv"), csv({ fields: { seen: "timestamp_us" } }));
   const warningsOf = async (rows: Rows<unknown>) =>
-    (await rows.save(join(dir, "times.jsonl"), { force: true, failOnWarnings: false, onWarning() {} })).warnings;
+    (await rows.save(join(dir, "times.jsonl"), { force: true, failOnWarnings: false, onWarning() {} }))
+      .warnings;
   for (const rows of [
     times.mapBatches("same", async (batch) => batch, { size: 2 }),
     times.flatMap((row) => [row]),

@@ -2,7 +2,14 @@
  * Adds the column types that the plan knows to the writer of a pipeline's output. The writer's own
  * declarations take precedence.
  */
-import { type ColumnSpec, type DateColumn, isExactType, leavesOf, type WriterSpec, withStoredIntegers } from "@fanfold/job";
+import {
+  type ColumnSpec,
+  type DateColumn,
+  isExactType,
+  leavesOf,
+  type WriterSpec,
+  withStoredIntegers,
+} from "@fanfold/job";
 import type { Step } from "@fanfold/planner";
 
 /** Tells a CSV writer all fields of rows that differ in them, because it takes its header from the first row. */

@@ -75,7 +75,9 @@ export function nestedValue(
     return rules.map?.(entries, part) ?? Object.fromEntries(entries);
   }
   const fields: Record<string, unknown> = {};
-  for (const [key, field] of nested.fields) if (!rules.keepsOthers || Object.hasOwn(value!, key)) setField(fields, key, inner(key, ownField(value!, key), field));
+  for (const [key, field] of nested.fields)
+    if (!rules.keepsOthers || Object.hasOwn(value!, key))
+      setField(fields, key, inner(key, ownField(value!, key), field));
   const hasOthers = rules.keepsOthers && Object.keys(value!).some((key) => !Object.hasOwn(fields, key));
   return hasOthers ? { ...value, ...fields } : fields;
 }
