@@ -265,7 +265,9 @@ describe("what a job says of its files", () => {
     const plan = planSplits({ inputs: [path], reader: csv().reader, splitBytes: undefined });
     await expect(plan).rejects.toThrow("a quote is never closed");
     const wide = Array.from({ length: 9000 }, (_, index) => `"column ${index}"`).join();
-    expect(Object.keys((await rowsOf(`${wide}\n${wide}\n`, { repeatedHeaders: "keep" }))[0] as object)).toHaveLength(9000);
+    expect(
+      Object.keys((await rowsOf(`${wide}\n${wide}\n`, { repeatedHeaders: "keep" }))[0] as object),
+    ).toHaveLength(9000);
   });
 
   test("is told with what the file shows", async () => {

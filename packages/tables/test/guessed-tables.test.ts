@@ -51,6 +51,7 @@ test.each<[string, string, ...unknown[]]>([
 
 test.each<[string, string, ...object[]]>([
   ["no header", "200,404\n7,9\n", { column1: 200, column2: 404 }, { 200: 7, 404: 9 }],
+  ["a series of codes", "A1,x\nA2,y\nA3,z\nA4,w\n", { column1: "A1", column2: "x" }, { A1: "A2", x: "y" }],
   [
     "codes in the first row",
     "A1,x\nB2,y\n",
@@ -65,7 +66,13 @@ test.each<[string, string, ...object[]]>([
     { column1: 1, column2: 2, column3: 3, column4: "x" },
     { 1: 7, 2: 8, 3: 9, x: "y" },
   ],
-  ["too few names", "a,b\n4,6,9\n5,7,8\n", { a: 4, b: 6, column3: 9 }, { column1: 4, a: 6, b: 9 }, { a: 4, b: 6, column3: 9 }],
+  [
+    "too few names",
+    "a,b\n4,6,9\n5,7,8\n",
+    { a: 4, b: 6, column3: 9 },
+    { column1: 4, a: 6, b: 9 },
+    { a: 4, b: 6, column3: 9 },
+  ],
   ["the row names of R", '"a","b"\n"x",6,9\n"y",7,8\n', { column1: "x", a: 6, b: 9 }],
   ["a title above data", "Run\n4,6,9\n5,7,8\n", { column1: 4, column2: 6, column3: 9 }, { 4: 5, 6: 7, 9: 8 }],
   [

@@ -49,8 +49,7 @@ function expectFaithful(
       expect(notes, about).toMatch(new RegExp(`left out.*"${name}"|"${name}" is left out`, "i"));
     else if (!field.note?.startsWith("CHECK"))
       for (const [row, cell] of cells.entries()) {
-        const isExcused =
-          cell.text.includes('"') && notes.includes("CHECK: quotes around");
+        const isExcused = cell.text.includes('"') && notes.includes("CHECK: quotes around");
         if (!isExcused && !isSame(found.rows[row]![name], cell)) expect.fail(`${inspect(cell)} in ${about}`);
       }
   }

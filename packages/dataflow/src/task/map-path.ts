@@ -125,7 +125,9 @@ function declaredFields(reader: InputSpec): readonly FieldSpec[] | Obstacle | un
 /** Returns whether kernels support the reader's quote, escape, delimiter and null options. */
 function isUsualCsv(spec: CsvReaderSpec): boolean {
   const { quote = '"', delimiter = ",", nulls = [] } = spec;
-  const mayBeValues = Object.values(nulls).flat().some((text) => /\d|^(?:true|false)$/i.test(text));
+  const mayBeValues = Object.values(nulls)
+    .flat()
+    .some((text) => /\d|^(?:true|false)$/i.test(text));
   return quote === '"' && spec.escape !== "\\" && delimiter.charCodeAt(0) < 0x80 && !mayBeValues;
 }
 

@@ -164,9 +164,11 @@ describe("a cell after the sample is read as within it, or named with a call tha
     const path = folder("shop,zip,other\nUlm,89073,1", "shop,zip,other\nUlm,01067,1\nUlm,,x\nUlm,0.5,2");
     const { rows, message } = await outcome(from(path).groupBy("shop", { total: sum("zip") }));
     expect([rows, message]).toEqual([undefined, expect.stringContaining("01067")]);
-    expect(await from(path, callsIn(message)[0]!).groupBy("shop", { total: sum("zip") }).toArray()).toEqual([
-      { shop: "Ulm", total: 8 * 89_073 + 1067.5 },
-    ]);
+    expect(
+      await from(path, callsIn(message)[0]!)
+        .groupBy("shop", { total: sum("zip") })
+        .toArray(),
+    ).toEqual([{ shop: "Ulm", total: 8 * 89_073 + 1067.5 }]);
     expect(await outcome(from(path).groupBy("shop", { n: count() }))).toEqual({
       rows: [{ shop: "Ulm", n: 11 }],
       message: "",

@@ -18,17 +18,22 @@ interface Table extends Pick<TableEnd, "isOdd"> {
   readonly warn: Warn;
 }
 
-/** Empty rows and notes may follow the totals, so a block that ends this near to the end of its range may have them. */
+/** Empty rows and notes may follow the totals, so a block that ends this near to the end of its file may have them. */
 export const tailBytes: number = 16 * 1024;
 /** So many lines show that most tables have no totals. */
 const tailLines = 8;
+/** Fewer empty rows may only separate groups. */
+const emptyRowsMin = 4;
 const notARow = new FanfoldError("RECORD_MALFORMED", "the line is not a whole row");
 
-/** Whether a block may have the last row. The positions in a compressed file soon exceed its size. */
+/** Whether a block may have the last row of its file. Excel may write thousands of empty rows below it. */
 export function mayBeLast(block: LineBlock, spec: CsvReaderSpec, { input }: CsvFile): boolean {
-  if (block.isLast || !canRepeat(spec, input)) return block.isLast;
+  const { bytes, offset, length, isLast } = block;
+  if (!canRepeat(spec, input)) return isLast;
+  if (input.isCompressed ? isLast : offset + length + tailBytes > input.file.range.fileBytes) return true;
+  const end = endOfRows(block);
   return (
-    block.offset + block.length + tailBytes > input.file.range.end || endOfRows(block) < block.length - 2
+    length - end > emptyRowsMin && bytes.toString("latin1", end, length).split("\n").length > emptyRowsMin
   );
 }
 

@@ -18,6 +18,8 @@ const mentionsTotals = /\b(?:total|totaal|summ?[ae]?\b|gesamt|overall)/i;
 /** Fewer or smaller numbers add up by chance too often. */
 const addendsMin = 3;
 const totalMin = 10;
+/** Beyond so many rows, a weak label is followed only while the sums are plausible, so that a large file is not read twice. */
+const hintedRowsMax = 10_000;
 
 export interface TableEnd {
   /** The last rows. */
@@ -165,7 +167,9 @@ class Tally {
       each.size += Math.abs(value);
       if (value !== 0) each.addends += 1;
     }
-    if (this.#mentions || this.#isOdd || this.#gaps.length > 0) return true;
+    if (this.#says || this.#isOdd) return true;
+    if (this.#mentions || this.#gaps.length > 0)
+      return this.#rows < hintedRowsMax || this.#sums.some(({ sum, total }) => Math.abs(sum / total) < 2);
     // Without a label, only amounts of one sign are followed, so that an ordinary table is not read twice.
     return this.#areMost(this.#sums.filter(({ size, total }) => size <= Math.abs(total) * (1 + 1e-9)));
   }

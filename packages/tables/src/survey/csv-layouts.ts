@@ -161,6 +161,7 @@ export class CsvLayouts {
   }
 
   #resemblesData(index: number): boolean {
+    if (countsOn(this.#rows.slice(index, index + countedRowsMin))) return true;
     if (!this.#rows[index]!.some((cell) => /^\P{L}*\d/u.test(cell))) return false;
     const kind = firstRowOf(this.#rows.slice(index));
     return kind === "data" || (kind === "open" && this.#rows[index]!.some(isNumber));
@@ -248,6 +249,18 @@ export class CsvLayouts {
 
 function namesOf(cells: Row, width: number): Row {
   return ColumnNames.ofHeader(Array.from({ length: width }, (_, column) => cells[column] ?? "")).names;
+}
+
+const countedRowsMin = 4;
+
+/** Whether the first cells are consecutive codes, such as `Q1` to `Q4`. No header begins such a series. */
+function countsOn(rows: readonly Row[]): boolean {
+  const codes = rows.map(([cell = ""]) => /^(\p{L}\D*)(\d+)$/u.exec(cell) ?? []);
+  const [, prefix, first] = codes[0] ?? [];
+  return (
+    codes.length === countedRowsMin &&
+    codes.every(([, own, count], n) => own === prefix && Number(count) === Number(first) + n)
+  );
 }
 
 function filled(row: Row): number {

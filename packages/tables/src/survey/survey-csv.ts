@@ -268,7 +268,12 @@ async function styleOf(
   for (const style of styles) {
     const types = await inTurns(columns, sample.count, (column) => column.numberType(style));
     // A column that only may have numbers decides a tie, so that it gets its advice.
-    counts.push(types.reduce((sum, guess) => sum + (isNumberType(guess?.type) ? columns.length + 1 : Number(!!guess?.warnings)), 0));
+    counts.push(
+      types.reduce(
+        (sum, guess) => sum + (isNumberType(guess?.type) ? columns.length + 1 : Number(!!guess?.warnings)),
+        0,
+      ),
+    );
   }
   const order =
     dateOrderOf(columns.map(({ name, present }) => [name, present])) ??

@@ -100,8 +100,7 @@ export function isTimeType(declared = ""): boolean {
 export function optionsOf({ format, options: all, fields }: ReaderCall): Readonly<Record<string, unknown>> {
   if (format === "splitFields") return all;
   const { fields: _fields, dateFormat: _dates, ...options } = all;
-  const { nulls: _nulls, ...ofTexts } = options;
-  if (fields.length === 0) return format === "csv" ? ofTexts : options;
+  if (fields.length === 0) return options;
   const dates = fields.filter(({ type }) => isTimeType(type));
   const patterns = dates.flatMap(({ name, dateFormat }) =>
     dateFormat === undefined ? [] : [[name, dateFormat] as const],
