@@ -137,14 +137,14 @@ describe.runIf(hasPython(["duckdb"], "kept types"))("in Parquet", () => {
       return true;
     });
     const path = newPath(".parquet");
-    await rows.save(path, { onWarning() {} });
+    await rows.save(path, { ignoreWarnings: ["TYPE_LOST"] });
     expect(await columnsIn(path)).toEqual({ ...declared, at: "BIGINT 1772445600" });
   });
 
   it.each(["at", "price"])("appends to a table that has %s without its type", async (field) => {
     const path = newPath("");
     const untyped = sales().map((row) => structuredClone(row));
-    await untyped.select(field).save(path, parquet(), { onWarning() {} });
+    await untyped.select(field).save(path, parquet(), { ignoreWarnings: ["TYPE_LOST"] });
     await through(() => true)
       .select(field)
       .save(path, parquet(), { mode: "append", ...strict });

@@ -14,7 +14,7 @@ import { inputName } from "@fanfold/stores";
 import type { AsText, Conversion } from "../values/stored-values.js";
 import { AbsentParts } from "./absent-parts.js";
 import { ColumnNames } from "./column-names.js";
-import { absentToWarnOf, resemblesOne, seenColumns } from "./optional-columns.js";
+import { absentToWarnOf, seenColumns } from "./optional-columns.js";
 import type { StoredPart } from "./stored-parts.js";
 import { type BulkConversion, ColumnsBatch, type StoredCells, TableColumn } from "./table-columns.js";
 import type { TableSpec } from "./table-schema.js";
@@ -200,24 +200,13 @@ export class TableRows {
       const message = `${inputName(path)} has no column "${needed.name}", but ${names}; declare it with "?" if files may lack it`;
       throw new FanfoldError("RECORD_MALFORMED", message, { details: { path, retry: "never" } });
     }
-    const missed = (hasRows ? absentToWarnOf(warn, seenColumns(fields, names.names, absent)) : []).filter(
-      (name) => !("guessed" in this.#spec) || reads?.includes(name) !== false,
-    );
-    // A column that all guessed files have cannot be the new name of another.
-    const others = names.names.filter(
-      (name) => fields.find((field) => field.name === name)?.isOptional !== false,
-    );
-    for (const name of missed) {
-      const renamed = others.find((other) => resemblesOne(name, [other]));
-      warn({
-        code: renamed === undefined ? "COLUMN_ADDED" : "COLUMN_MISSING",
-        topic: `fields "${name}"`,
-        text:
-          renamed === undefined
-            ? `there is no column "${name}", so that field is undefined in these rows; the columns are ${names}`
-            : `there is no column "${name}", but "${renamed}", which may be its other name; correct the field's name, or read these files as an input of their own and rename() it`,
-      });
-    }
+    for (const name of hasRows ? absentToWarnOf(warn, seenColumns(fields, names.names, absent)) : [])
+      if (!("guessed" in this.#spec) || reads?.includes(name) !== false)
+        warn({
+          code: "COLUMN_MISSING",
+          topic: `fields "${name}"`,
+          text: `there is no column "${name}"; the columns are ${names}; correct its name, or declare both names if it was renamed`,
+        });
     const parts = new AbsentParts(hasRows ? fields : []);
     for (const field of fields)
       if (parts.isOpen && field.nested !== undefined)
