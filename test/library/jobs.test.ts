@@ -136,7 +136,7 @@ it("corrects a guess in a job and in the commands, and widens it in all files of
   define('export default from("late.csv", guess({ fields: { zip: "string" } })).write(parquet());');
   expect(await run("run job.mjs --out copy --split-size 100K --quiet")).toMatchObject({
     exitCode: 0,
-    stderr: expect.stringMatching(/^warning: .*"NA".*\[NULL_AMBIGUOUS\]\n$/),
+    stderr: "",
   });
   const [first] = readdirSync(at("copy/result"))
     .filter((name) => name.startsWith("part"))

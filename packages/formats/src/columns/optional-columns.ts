@@ -76,7 +76,7 @@ export function columnJudge(
 function absenceOf(
   field: string,
   { names, declared, present }: SeenColumns,
-  { lacks = [[]] }: GuessedSpec,
+  { lacks = [[]], sampled }: GuessedSpec,
 ): Warning {
   const having = lacks.filter((lacked) => !lacked.includes(field));
   const known = new ColumnNames(declared);
@@ -85,6 +85,13 @@ function absenceOf(
     ...names.filter((name) => known.indexOf(name) < 0),
   ];
   const [topic, found] = [`field ${field}`, `there is no column ${JSON.stringify(field)}`];
+  // Only a file that has come after the guess can lack a column that every row had.
+  if (rivals.length === 0 && sampled?.find(({ name }) => name === field)?.isOptional === false)
+    return {
+      code: "COLUMN_MISSING",
+      topic,
+      text: `${found}, which all earlier files have; if files may lack it, declare it as optional in the option fields of guess()`,
+    };
   if (rivals.length === 0)
     return { code: "COLUMN_ADDED", topic, text: `${found}, so that field is missing in these rows` };
   const rival = rivals.find((other) => resemblesOne(field, [other])) ?? rivals[0]!;
