@@ -10,7 +10,7 @@ import { sweep } from "../sweeps.js";
 let dir: string;
 const at = (name: string): string => join(dir, name);
 const sales = Array.from({ length: 300 }, (_, n) => ({ shop: `s${n % 7}`, price: n % 11 }));
-const misspelled = /all values of max\(\).* are undefined/;
+const misspelled = /reads the field "prize", which its rows lack/;
 
 function write(name: string, plan: string, reader = "jsonLines"): string {
   const code = `
@@ -42,6 +42,7 @@ it("warns once, though every task sees the cause, also with --quiet", async () =
     "--split-size",
     "1000",
     "--quiet",
+    "--no-fail-on-warnings",
     "--json",
   ];
   const { exitCode, stdout, stderr } = await fanfold(args);
@@ -84,7 +85,7 @@ it("keeps warnings and random rows through a failure, a new leader and a resume"
   await replicas.leader();
   await startWorker("w1", replicas.urls, at("w1"), ["--slots", "2"]);
   const target = { coordinators: replicas.urls.split(","), token };
-  const options = { ...target, reducers: 2, splitBytes: 2_000, inputs: at("sales.jsonl"), out: at("out") };
+  const options = { ...target, failOnWarnings: false, reducers: 2, splitBytes: 2_000, inputs: at("sales.jsonl"), out: at("out") };
   const run = await patiently(() =>
     submitJob<AnyPipeline>(write("broken.ts", plan("row.n.no.such")), options),
   );

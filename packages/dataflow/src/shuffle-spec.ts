@@ -1,4 +1,5 @@
 import type { AnyJob } from "@fanfold/job";
+import type { Elsewhere } from "@fanfold/planner";
 import type { FirstRecords } from "./aggregate/first-records.js";
 
 /**
@@ -23,8 +24,8 @@ export type Shuffle = {
   readonly checks?: {
     readonly step: string;
     readonly isSparse?: boolean | undefined;
-    /** Whether it is no mistake if all rows lack this field. */
-    readonly isOptional?: (field: string) => boolean;
+    /** Set in a pipeline, whose earlier steps may have dropped the rows with a field. */
+    readonly elsewhere?: (field: string) => Elsewhere;
     readonly knowsFields?: boolean;
   };
 };

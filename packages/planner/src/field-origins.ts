@@ -94,7 +94,8 @@ function nameBefore(step: Step, name: string, { code }: PipelineSteps): string |
     return result?.keepsOthers && result.isComplete && !result.fields.has(name) ? name : undefined;
   }
   const fields = kindOf(step).rows?.fields;
-  return step.type !== "keyBy" && (fields === "kept" || step.type === "union") ? name : undefined;
+  if (step.type === "keyBy" && step.value !== undefined) return undefined;
+  return fields === "kept" || step.type === "union" ? name : undefined;
 }
 
 function hasOwnSchemas(

@@ -85,6 +85,8 @@ export {
   type ColumnNeeds,
   columnNeeds,
   columnNeedsOfJob,
+  type Elsewhere,
+  elsewhereOf,
   type FieldRead,
   type Traps,
   textOfRead,

@@ -46,7 +46,7 @@ export function rowFunctionsOf(step: Step): readonly UserFunction[] {
     return takingRows.includes(step.type) ? functionsOf(step).flatMap(unwrapped) : [];
   return aggregators
     .flatMap((by) => partsWithin(by))
-    .flatMap(({ of }) => (typeof of === "function" ? of : []));
+    .flatMap(({ of, by }) => [of ?? by.rank].filter((f) => typeof f === "function"));
 }
 
 export function tracedRows(pipeline: PipelineSteps): readonly TracedRows[] {

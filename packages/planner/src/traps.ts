@@ -1,16 +1,18 @@
 /** Finds the mistakes in users' functions that JavaScript accepts in silence, and lists what the tasks must watch for the rest. */
 
-import { fieldAdvice, nearestField, type Warning, type WarningCode } from "@fanfold/job";
+import { fieldAdvice, fieldsTakenBy, nearestField, type Warning, type WarningCode } from "@fanfold/job";
 import { atSite } from "./call-site.js";
+import { noDecisions } from "./decisions.js";
 import { cannot } from "./effects/effects.js";
 import { type FieldUses, pathOf, rightField } from "./effects/field-uses.js";
-import { type Absence, absenceOf } from "./field-origins.js";
+import { type Absence, absenceOf, type Origin } from "./field-origins.js";
 import { isPredicateOf, lackAmong, lackText, meantField, type Need, needOf } from "./missing-fields.js";
 import type { PipelineSteps, Step, StepOutput } from "./pipeline-steps.js";
 import { shown } from "./schema.js";
 import { fieldsReturnedBy } from "./source/function-fields.js";
+import { TopFunctions } from "./source/syntax-tree.js";
 import { aboutStep } from "./step-lines.js";
-import { kindOf } from "./steps/known-steps.js";
+import { functionsOf, kindOf } from "./steps/known-steps.js";
 import { orderTrap } from "./text-order.js";
 import { rowFunctionsOf, type TracedRows, tracedRows } from "./traced-rows.js";
 import type { UserFunction } from "./user-function.js";
@@ -39,12 +41,28 @@ export interface Traps {
   readonly warnings: Warning[];
   readonly reads: FieldRead[];
   readonly values: (ValueTrap & Placed)[];
+  /** The fields that steps name, and that only the rows of an earlier step may have. Each step checks its own rows. */
+  readonly named: (Origin & { readonly key: string })[];
 }
 
-const found = new WeakMap<PipelineSteps, Traps>();
+/** Where else to look for a field that a step names. `true` if the plan knows that some rows have it. */
+export type Elsewhere = true | { readonly key: string; readonly origins: readonly Origin[] };
+
+const namedKey = (of: number, field: string): string => `named ${of} ${field}`;
+
+export function elsewhereOf(pipeline: PipelineSteps, of: number, field: string): Elsewhere {
+  const origins = searchOf(pipeline).otherOrigins(of, field);
+  return origins === undefined || { key: namedKey(of, field), origins };
+}
+
+const found = new WeakMap<PipelineSteps, Search>();
+
+function searchOf(pipeline: PipelineSteps): Search {
+  return found.getOrInsertComputed(pipeline, () => new Search(pipeline));
+}
 
 export function trapsOf(pipeline: PipelineSteps): Traps {
-  return found.getOrInsertComputed(pipeline, () => new Search(pipeline).traps);
+  return searchOf(pipeline).traps;
 }
 
 /** Returns the beginning of the message about a read. */
@@ -75,17 +93,19 @@ export function columnNeedsOfJob(uses: () => FieldUses | undefined): ColumnNeeds
   return { reads: [], of: 0, needOf: need };
 }
 
+const noTop = new TopFunctions("");
+
 const secondIsNoIndex =
   "uses the second argument of its function as an index, but that is the object of side values. To number the rows, use window() with rowNumber().";
 
 class Search {
-  readonly traps: Traps = { warnings: [], reads: [], values: [] };
+  readonly traps: Traps = { warnings: [], reads: [], values: [], named: [] };
   readonly #pipeline: PipelineSteps;
-  readonly #traced: readonly TracedRows[];
+  readonly traced: readonly TracedRows[];
 
   constructor(pipeline: PipelineSteps) {
     this.#pipeline = pipeline;
-    this.#traced = tracedRows(pipeline);
+    this.traced = tracedRows(pipeline);
     for (const [id, step] of pipeline.steps.entries()) {
       const [of] = kindOf(step).inputs(step);
       // The later rounds of a loop have the functions of the first.
@@ -93,6 +113,7 @@ class Search {
       for (const f of rowFunctionsOf(step)) this.#searchFunction(f, id, of);
       if (step.type === "joinOn" && step.where) this.#searchCondition(step, id);
       this.#searchOrder(step, id);
+      this.#searchNamed(step, id, of);
     }
     for (const output of pipeline.outputs) this.#searchTypes(output);
   }
@@ -113,14 +134,14 @@ class Search {
     if (uses === undefined) return;
     const recall = (): ((row: unknown) => unknown) | undefined =>
       f.length === 1 && cannot(code.effectsOf(f, "all"), "acts", "modifies") ? (f as never) : undefined;
-    this.#add(valueTraps(uses, this.#traced[of]!, recall), { step: id, of, f });
+    this.#add(valueTraps(uses, this.traced[of]!, recall), { step: id, of, f });
     if (uses.countsSecond && !("side" in step && Object.keys(Object(step.side)).length > 0))
       this.#warn(id, "ARGUMENT_MISREAD", secondIsNoIndex);
     // A helper in another file may belong to a library, which asks any object for members. So only a near name counts there.
     const whole = this.#pipeline.code.checked(f, true).usesOf(f) ?? uses;
     if (!uses.row.isComplete && !whole.row.isComplete) return;
     for (const field of new Set([...uses.reads, ...whole.reads])) {
-      const absence = isBuiltIn(field) ? undefined : absenceOf(this.#pipeline, this.#traced, of, field);
+      const absence = isBuiltIn(field) ? undefined : absenceOf(this.#pipeline, this.traced, of, field);
       if (absence === undefined) continue;
       const isPredicate = absence.isUneven && isPredicateOf(step, f);
       const isAllowed =
@@ -149,7 +170,7 @@ class Search {
     return this.#pipeline.steps.some((step) => {
       if ((step.round?.number ?? 1) > 1 || !rowFunctionsOf(step).some((other) => String(other) === String(f)))
         return false;
-      const other = absenceOf(this.#pipeline, this.#traced, kindOf(step).inputs(step)[0]!, field);
+      const other = absenceOf(this.#pipeline, this.traced, kindOf(step).inputs(step)[0]!, field);
       return other === undefined || JSON.stringify(other.origins) !== JSON.stringify(own.origins);
     });
   }
@@ -158,7 +179,7 @@ class Search {
   #searchCondition(step: Extract<Step, { type: "joinOn" }>, id: number): void {
     const uses = this.#pipeline.code.checked(step.where!).usesOf(step.where!, true);
     if (uses === undefined) return;
-    const [left, right] = [this.#traced[step.of]!, this.#traced[step.other]!];
+    const [left, right] = [this.traced[step.of]!, this.traced[step.other]!];
     const { fields = [], names: prefixed = [] } = step.prefixed ?? {};
     const given = (name: string): string => rightField(fields[prefixed.indexOf(name)] ?? name);
     const types = new Map([
@@ -175,7 +196,7 @@ class Search {
       const own = isRight ? (prefixed[fields.indexOf(name)] ?? name) : name;
       const absence = isBuiltIn(name)
         ? undefined
-        : absenceOf(this.#pipeline, this.#traced, isRight ? step.other : step.of, own);
+        : absenceOf(this.#pipeline, this.traced, isRight ? step.other : step.of, own);
       if (absence === undefined || absence.origins.length > 0) continue;
       const isUsed = !absence.isUneven || uses.certain.has(field);
       const need = isUsed ? needOf(field, uses, absence.isUneven) : "allowed";
@@ -184,11 +205,39 @@ class Search {
     }
   }
 
+  #searchNamed(step: Step, id: number, of: number): void {
+    const place = {
+      steps: this.#pipeline.steps,
+      id,
+      decided: noDecisions,
+      top: noTop,
+      isInInputOrder: () => true,
+    };
+    const own =
+      step.type === "joinOn"
+        ? step.left
+        : (kindOf(step).aggregators?.(step).flatMap(fieldsTakenBy) ?? []).concat(
+            step.type === "groupBy"
+              ? step.fields
+              : [...((functionsOf(step).length === 0 && kindOf(step).uses?.(step, new Set(), place)) || [])],
+          );
+    for (const field of new Set(own))
+      for (const origin of this.otherOrigins(of, field) ?? [])
+        this.traps.named.push({ ...origin, key: namedKey(of, field) });
+  }
+
+  /** The step's own rows are enough if it sees all of them. A limit may end the reading early. */
+  otherOrigins(of: number, field: string): readonly Origin[] | undefined {
+    const mayEnd = this.#pipeline.steps.some(({ type }) => type === "limit");
+    const origins = absenceOf(this.#pipeline, this.traced, of, field)?.origins;
+    return origins?.filter((each) => (each.of !== of || mayEnd) && !each.hasColumns);
+  }
+
   #searchOrder(step: Step, id: number): void {
     const place = { steps: this.#pipeline.steps, typedFields: () => [], typeOf: () => "any" };
     for (const [of, given] of kindOf(step).operands?.(step, place).ordered ?? [])
       for (const field of typeof given === "function" ? fieldsReturnedBy(given) : [given]) {
-        const type = this.#traced[of]!.types.get(field ?? "");
+        const type = this.traced[of]!.types.get(field ?? "");
         if (field !== undefined && /^(?:string|any)$/.test(type?.type ?? "any") && !isDeclaredText(type))
           this.traps.values.push({ ...orderTrap(field), step: id, of });
       }
@@ -196,7 +245,7 @@ class Search {
 
   /** Finds the names in a writer's option `types` that its rows lack. */
   #searchTypes({ of, writer }: StepOutput): void {
-    const { names, mayHaveLateFields } = this.#traced[of]!;
+    const { names, mayHaveLateFields } = this.traced[of]!;
     if (names === undefined || mayHaveLateFields || !("planned" in writer)) return;
     for (const { name } of (writer.planned ?? []).filter((each) => !names.has(each.name))) {
       const advice = fieldAdvice([...names], nearestField(name, [...names]));

@@ -11,7 +11,7 @@ import {
 } from "@fanfold/job";
 import type { ColumnNeeds } from "@fanfold/planner";
 import type { Observer } from "./observer.js";
-import { keyOf, placeOf, reportOrigin, searchFor } from "./read-probe.js";
+import { placeOf, reportOrigin, searchFor } from "./read-probe.js";
 
 const step = "the input";
 /** Leaves room for the other parts of an observation. */
@@ -28,7 +28,7 @@ export function columnCheck(observer: Observer, needs: ColumnNeeds | undefined):
   observer.atEnd(() => {
     for (const search of searches)
       if (!search.names.has(search.path[0]!)) reportOrigin(observer, placeOf(needs!.of, true), search, false);
-      else observer.add({ type: "has", step: placeOf(needs!.of, true), field: keyOf(search.read) });
+      else observer.add({ type: "has", step: placeOf(needs!.of, true), field: search.key });
     for (const header of headers.values()) observer.add({ type: "header", step, ...header });
     for (const field of present) observer.add({ type: "has", step, field });
     for (const [field, { code, text }] of absent)

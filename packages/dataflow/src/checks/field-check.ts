@@ -2,6 +2,7 @@
  * Observes whether rows have the fields that a step names. Missing values are skipped by aggregators and match nothing in joins, so a
  * misspelled field would give a wrong result without an error. Once each field has been seen, a row costs one test of a flag.
  */
+
 import {
   type Aggregator,
   aggregatorFacts,
@@ -14,8 +15,10 @@ import {
   unparsedField,
   warnJob,
 } from "@fanfold/job";
+import type { Elsewhere } from "@fanfold/planner";
 import type { Shuffle } from "../shuffle-spec.js";
 import type { Observer } from "./observer.js";
+import { placeOf } from "./read-probe.js";
 
 /**
  * A field that some row should have. If `of` is set, that function is checked instead: it should return
@@ -50,7 +53,7 @@ export class FieldCheck {
     observer: Observer,
     step: string,
     probes: readonly Probe[],
-    isOptional?: (field: string) => boolean,
+    elsewhere?: (field: string) => Elsewhere,
   ) {
     this.#observer = observer;
     this.#step = step;
@@ -58,8 +61,13 @@ export class FieldCheck {
     this.isOpen = probes.length > 0;
     observer.atEnd(() => {
       for (const { field, of, isError, isSparse } of this.#rows === 0 ? [] : this.#pending) {
-        if (isOptional?.(field)) continue;
-        const similar = isError && this.#rows >= rowsToWarn ? nearestField(field, this.#others) : undefined;
+        const other = elsewhere?.(field);
+        if (other === true) continue;
+        const origins = other?.origins.map((each) => placeOf(each.of)) ?? [];
+        const similar =
+          isError && origins.length === 0 && this.#rows >= rowsToWarn
+            ? nearestField(field, this.#others)
+            : undefined;
         if (similar !== undefined)
           warnJob({
             code: "FIELD_MISSING",
@@ -71,6 +79,7 @@ export class FieldCheck {
           field,
           isError,
           ...(isSparse && { isSparse }),
+          ...(origins.length > 0 && { key: other!.key, origins }),
           ...(of === undefined ? { others: this.#namesFor(field) } : {}),
         });
       }
@@ -121,6 +130,8 @@ export function checkOfShuffle(observer: Observer, { reduce, checks }: Shuffle):
     const field = part.field ?? (typeof rank === "string" ? rank : undefined);
     if (field !== undefined)
       return checks.knowsFields ? [] : [{ field, isError: !checks.isSparse && noField === "error" }];
+    // The planner judges the functions of a pipeline, which may return nothing on purpose.
+    if (checks.elsewhere !== undefined) return [];
     const of = part.of ?? (rank as Probe["of"]) ?? ((value: unknown) => value);
     const name = `${aggregatorName(kind)}()${index === 0 ? "" : ` (aggregator ${index + 1})`}`;
     return missing === "kept" ? [] : [{ field: name, of, isError: false }];
@@ -129,6 +140,6 @@ export function checkOfShuffle(observer: Observer, { reduce, checks }: Shuffle):
     observer,
     checks.step,
     probes.map((probe) => ({ ...probe, isSparse: checks.isSparse })),
-    checks.isOptional,
+    checks.elsewhere,
   );
 }

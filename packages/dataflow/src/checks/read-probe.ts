@@ -17,7 +17,9 @@ import { looks } from "./value-probe.js";
 
 /** A search for the field of a read, at one of its origins or before its function. */
 export interface Search {
-  readonly read: FieldRead;
+  /** Undefined for a field that a step names. */
+  readonly read: FieldRead | undefined;
+  readonly key: string;
   readonly path: readonly string[];
   readonly isOrigin: boolean;
   readonly names: Set<string>;
@@ -26,31 +28,32 @@ export interface Search {
   isUsed: boolean;
 }
 
-export function searchFor(read: FieldRead, field: string, isOrigin: boolean): Search {
-  return { read, path: pathOf(field), isOrigin, names: new Set(), count: 0, isUsed: false };
+export function searchFor(wanted: FieldRead | string, field: string, isOrigin: boolean): Search {
+  const [read, key] =
+    typeof wanted === "string" ? [undefined, wanted] : [wanted, `${wanted.step} ${wanted.field}`];
+  return { read, key, path: pathOf(field), isOrigin, names: new Set(), count: 0, isUsed: false };
 }
 
 export const placeOf = (step: number, hasColumns = false): string =>
   `the ${hasColumns ? "columns" : "rows"} of step ${step}`;
-export const keyOf = ({ step, field }: FieldRead): string => `${step} ${field}`;
 
 function lackOf(
-  read: FieldRead,
+  { read, key }: Search,
   names: readonly string[],
 ): { field: string; others: string[]; meant: string | undefined } {
   const others = names.slice(0, fieldsShownMax + 1).map((name) => name.slice(0, 30));
-  return { field: keyOf(read), others, meant: read.meantAmong(names) };
+  return { field: key, others, meant: read?.meantAmong(names) };
 }
 
 /** Reports what the searches at an origin have found. @param isPartial whether a limit has left rows unread */
-export function reportOrigin(
-  observer: Observer,
-  step: string,
-  { read, names, count }: Search,
-  isPartial: boolean,
-): void {
-  if (count > 0)
-    observer.add({ type: "without", step, ...lackOf(read, [...names]), ...(isPartial && { isPartial }) });
+export function reportOrigin(observer: Observer, step: string, search: Search, isPartial: boolean): void {
+  if (search.count > 0)
+    observer.add({
+      type: "without",
+      step,
+      ...lackOf(search, [...search.names]),
+      ...(isPartial && { isPartial }),
+    });
 }
 
 export class ReadProbe {
@@ -77,8 +80,7 @@ export class ReadProbe {
       if (all.length > 0 && this.#found.length === all.length)
         return observer.add({ type: "has", step: placeOf(of), field: "", isAll: true });
       for (const search of all)
-        if (this.#found.includes(search))
-          observer.add({ type: "has", step: placeOf(of), field: keyOf(search.read) });
+        if (this.#found.includes(search)) observer.add({ type: "has", step: placeOf(of), field: search.key });
         else if (search.isOrigin) reportOrigin(observer, placeOf(of), search, isCut());
         else if (search.count > 0) this.#reportRead(observer, search);
     });
@@ -96,16 +98,16 @@ export class ReadProbe {
     const has = (holder: unknown): boolean =>
       name in Object(holder) ||
       (!isOrigin && search.count === 0 && Reflect.get(Object(holder), name) !== undefined);
-    const line: unknown = isOrigin && (row as Record<string, unknown> | undefined)?.[unparsedField];
+    const [line] = isOrigin ? valuesAt(row, [unparsedField]) : [];
     if (holders.some(has) || (typeof line === "string" && line.includes(JSON.stringify(name)))) {
       this.#found.push(search);
       return false;
     }
     if (holders.length === 0) return true;
     const count = ++search.count;
-    if (isOrigin) {
+    if (isOrigin || read === undefined) {
       if (count <= namedRowsMax) for (const other of holders.flatMap(namesOf)) names.add(other);
-      return count !== namedRowsMax || read.need !== "allowed" || read.meantAmong([...names]) !== undefined;
+      return count !== namedRowsMax || read?.need !== "allowed" || read.meantAmong([...names]) !== undefined;
     }
     if (!search.isUsed && (count <= looks.first || count % looks.every === 0))
       search.isUsed = read.isCertain || (read.need === "needed" && isUsedBy(read, row));
@@ -115,7 +117,7 @@ export class ReadProbe {
 
   /** No other task can change this, and a later step may make paid calls. */
   #warnAtOnce(search: Search): void {
-    const { read } = search;
+    const read = search.read!;
     const meant = search.count === 1 ? read.meantAmong(read.names) : undefined;
     const code = meant === undefined ? codeOf(search) : "FIELD_MISSING";
     if (code)
@@ -126,20 +128,20 @@ export class ReadProbe {
   }
 
   #reportRead(observer: Observer, search: Search): void {
-    const { read } = search;
+    const read = search.read!;
     if (read.origins.length === 0) return;
     const places = {
       origins: read.origins.map(({ of, hasColumns }) => placeOf(of, hasColumns)),
       of: placeOf(read.of),
     };
     const step = textOfRead(this.#pipeline, read);
-    observer.add({ type: "read", step, ...lackOf(read, read.names), ...places, code: codeOf(search) });
+    observer.add({ type: "read", step, ...lackOf(search, read.names), ...places, code: codeOf(search) });
   }
 }
 
 function codeOf({ read, isUsed }: Search): "FIELD_MISSING" | "FIELD_UNCHECKED" | undefined {
-  if (!isUsed || read.need === "allowed") return undefined;
-  return read.need === "needed" ? "FIELD_MISSING" : "FIELD_UNCHECKED";
+  if (!isUsed || read!.need === "allowed") return undefined;
+  return read!.need === "needed" ? "FIELD_MISSING" : "FIELD_UNCHECKED";
 }
 
 /** Calls a function without effects once more, to find out whether its conditions let it use the field for this row. */

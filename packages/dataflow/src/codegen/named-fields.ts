@@ -1,7 +1,7 @@
 import { FanfoldError, isDateObject, timeKindOf } from "@fanfold/job";
+import { elsewhereOf } from "@fanfold/planner";
 import { KeyEncoder } from "@fanfold/records";
 import { FieldCheck, type Probe } from "../checks/field-check.js";
-import { isNamedInUnion } from "../checks/optional-fields.js";
 import type { RunningPlace } from "./operator.js";
 
 /**
@@ -19,7 +19,7 @@ export function checkOfFields(
   const probes = [...Array.from(new Set(fields), (field) => ({ field })), ...nested]
     .filter(({ field }) => schema?.has(field) !== true)
     .map((probe) => ({ ...probe, isError: !isSparse, isSparse }));
-  return new FieldCheck(at.task.observer, step, probes, (field) => isNamedInUnion(at.pipeline, of, field));
+  return new FieldCheck(at.task.observer, step, probes, (field) => elsewhereOf(at.pipeline, of, field));
 }
 
 const encoder = new KeyEncoder();

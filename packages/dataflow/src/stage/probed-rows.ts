@@ -5,13 +5,14 @@ import { ValueProbe } from "../checks/value-probe.js";
 import type { Operator } from "../codegen/row-code.js";
 
 function watchesOf(pipeline: PipelineSteps, of: number): { searches: Search[]; values: Traps["values"] } {
-  const { reads, values } = trapsOf(pipeline);
+  const { reads, values, named } = trapsOf(pipeline);
   const searches = reads.flatMap((read) => [
     ...read.origins.flatMap((each) =>
       each.of === of && !each.hasColumns ? searchFor(read, each.field, true) : [],
     ),
     ...(read.of === of ? [searchFor(read, read.field, false)] : []),
   ]);
+  for (const each of named) if (each.of === of) searches.push(searchFor(each.key, each.field, true));
   // A join shows its pairs to a probe of its own.
   return { searches, values: values.filter((each) => each.of === of && each.step !== of) };
 }
@@ -43,7 +44,7 @@ export function probingRows(
     fields: readonly string[],
     { f }: { readonly f?: Traps["reads"][number]["f"] },
   ): readonly string[] => [...fields.map((field) => pathOf(field)[0]!), ...((f && fieldsReadBy(f)) ?? [])];
-  const searched: Fields = new Set(searches.flatMap(({ path, read }) => fieldsOf([path[0]!], read)));
+  const searched: Fields = new Set(searches.flatMap(({ path, read }) => fieldsOf([path[0]!], read ?? {})));
   const watched: Fields = new Set(values.flatMap((trap) => fieldsOf(trap.fields, trap)));
   return {
     ...next,

@@ -2,7 +2,6 @@ import { distinctIdentityOf, identity, isMissing, partsOf, takenOf } from "@fanf
 import type { StepOf } from "@fanfold/planner";
 import { encodeValue, type Utf8Texts } from "@fanfold/records";
 import { FirstRecords } from "../aggregate/first-records.js";
-import { checkOfShuffle } from "../checks/field-check.js";
 import { digestOf, distinctKeyCode, distinctKeyOf, isLong, keyCharsMax } from "../codegen/distinct-key.js";
 import { rowWriter } from "../codegen/keyed-rows.js";
 import { checkOfFields } from "../codegen/named-fields.js";
@@ -27,10 +26,7 @@ export const distinct: OperatorKind<StepOf<"distinct">> = {
 export const identities: OperatorKind<StepOf<"identities">> = {
   run({ of: rows, label, by, needsFields }, next, at) {
     const [{ field, of }, step] = [partsOf(by)[0]!, `"${label}"`];
-    const check =
-      field === undefined
-        ? checkOfShuffle(at.task.observer, { reduce: by, checks: { step } })
-        : checkOfFields(at, step, rows, [field]);
+    const check = checkOfFields(at, step, rows, field === undefined ? [] : [field]);
     return {
       push(row) {
         if (needsFields) flatRow(row, step);

@@ -1,7 +1,6 @@
 import type { Aggregator } from "@fanfold/job";
-import type { StepOf } from "@fanfold/planner";
+import { type Elsewhere, elsewhereOf, type StepOf } from "@fanfold/planner";
 import { KeyCheck } from "../checks/key-check.js";
-import { isNamedInUnion } from "../checks/optional-fields.js";
 import {
   type OperatorKind,
   type Place,
@@ -20,9 +19,9 @@ export function shuffleOfAggregator(
   at: Place,
 ): Shuffle {
   const step = at.pipeline.steps[at.id]!;
-  const isOptional = (field: string): boolean =>
-    "of" in step && isNamedInUnion(at.pipeline, step.of as number, field);
-  const checks = { step: `"${name}"`, isSparse: step.isSparse, isOptional };
+  const elsewhere = (field: string): Elsewhere =>
+    !("of" in step) || elsewhereOf(at.pipeline, step.of as number, field);
+  const checks = { step: `"${name}"`, isSparse: step.isSparse, elsewhere };
   if (by.kind === "first") return { reduce: by, combine: by as never };
   return { reduce: by, checks, merges: at.stage.merges?.includes(at.id) === true };
 }

@@ -58,6 +58,9 @@ export type Observation = { readonly step: string } & (
       readonly isError: boolean;
       /** Set if the rows come from an outer join. */
       readonly isSparse?: true;
+      /** The earlier steps whose rows may have the field, which `key` identifies there. */
+      readonly origins?: readonly string[];
+      readonly key?: string;
     }
   /** A function has read the field that `field` identifies, from rows that lack it. `step` begins the message. */
   | (Lack & {
@@ -108,7 +111,7 @@ export function warningsOfStage(
     ({ step }) =>
       `${step} pairs rows whose key is or contains null; in SQL such keys match nothing. Drop them with filter(), or use joinOn().`,
   );
-  const lacking = lackingFields(stage, "lacks").filter(
+  const lacking = lackingEverywhere(stage, others).filter(
     (each) => !each.isError && !(each.isSparse && mayBeUnmatched(each, [stage, ...others()])),
   );
   const absent = lackingFields(stage, "absent").sort((a, b) => (a.text < b.text ? -1 : 1));
@@ -129,7 +132,7 @@ export function errorOfStage(
   others: () => readonly ObservedStage[],
   hasSkips: boolean,
 ): ErrorReport | undefined {
-  const lacking = lackingFields(stage, "lacks").find(({ isError }) => isError);
+  const lacking = lackingEverywhere(stage, others).find(({ isError }) => isError);
   if (lacking !== undefined)
     return { code: "USER_CODE_FAILED", message: lackText(lacking), details: { field: lacking.field } };
   const step = hasSkips ? undefined : differingStep(stage, others, "rows");
@@ -181,17 +184,34 @@ function lackingFields<T extends "lacks" | "absent">(stage: ObservedStage, type:
   );
 }
 
+/** Whether a row at one of these steps has the field, or may have it because a limit has left it unread. */
+function mayHave(
+  stages: readonly ObservedStage[],
+  places: readonly string[],
+  key: string,
+  isPartial = false,
+): boolean {
+  return stages.some(
+    (stage) =>
+      countedOf(stage, "has").some((has) => places.includes(has.step) && (has.isAll || has.field === key)) ||
+      (isPartial && countedOf(stage, "without").some((each) => each.field === key && each.isPartial)),
+  );
+}
+
+function lackingEverywhere(stage: ObservedStage, others: () => readonly ObservedStage[]): Counted<"lacks">[] {
+  return lackingFields(stage, "lacks").filter(
+    ({ origins, key, field, others: names = [] }) =>
+      origins === undefined || !mayHave([stage, ...others()], origins, key!, !nearestField(field, names)),
+  );
+}
+
 function lackingReads(stage: ObservedStage, others: () => readonly ObservedStage[]): readonly Warning[] {
   const reads = countedOf(stage, "read");
   const stages = reads.length === 0 ? [] : [stage, ...others()];
-  const [present, lacks] = [
-    stages.flatMap((each) => countedOf(each, "has")),
-    stages.flatMap((each) => countedOf(each, "without")),
-  ];
+  const lacks = stages.flatMap((each) => countedOf(each, "without"));
   const texts = reads.flatMap((read): Warning[] => {
     const { step, field, origins, of } = read;
-    if (present.some((has) => [of, ...origins].includes(has.step) && (has.isAll || has.field === field)))
-      return [];
+    if (mayHave(stages, [of, ...origins], field)) return [];
     const own = lacks.filter((each) => each.field === field);
     const [meant] = [read, ...own].flatMap((each) => each.meant ?? []).sort();
     const isSure =
