@@ -56,6 +56,15 @@ describe.each<[string, () => Promise<Any>]>([
     ['"amout".*mean "amount"', (rows) => rows.map((row: Any) => row.amout ?? 0)],
     ['"amout".*mean "amount"', (rows) => rows.filter((row: Any) => isCostly(row))],
     ['"price"', (rows) => rows.map((row: Any) => worth(row))],
+    [
+      '"price"',
+      (rows) =>
+        rows.mapBatches("ask", async (batch: Any) => batch.map((row: Any) => row.price > 5), { size: 9 }),
+    ],
+    ['"amout"', (rows) => rows.filter((row: Any) => "amout" in row)],
+    ['"amout"', (rows) => rows.map((row: Any) => (row.amout ? row.amount : 0))],
+    ['"zpi"', (rows) => rows.filter((row: Any) => row.zpi !== undefined)],
+    ['"zip"', (rows) => rows.select("id", "town").map((row: Any) => row.zip ?? 0)],
     ['"price"', (rows) => rows.filter((row: Any) => row.town === "Bern" && row.price > 5)],
     ['"price"', (rows) => rows.filter(({ town, price }: Any) => town === "Bern" && price > 5)],
     [
@@ -77,6 +86,14 @@ describe.each<[string, () => Promise<Any>]>([
 
   it.each<(rows: Any) => Any>([
     (rows) => rows.map((row: Any) => worthOrZero(row)),
+    (rows) => rows.select("id").map(worthOrZero),
+    (rows) => rows.map((row: Any) => row.Amount ?? row.amount),
+    (rows) =>
+      rows.map((row: Any) => {
+        let own = row;
+        own = { ...own, total: 2 * own.amount };
+        return own.total;
+      }),
     (rows) => rows.map((row: Any) => row.amount * (rates[row.money] ?? 1)),
     (rows) =>
       rows.map((row: Any) => {
@@ -173,6 +190,7 @@ describe.each([
     fee: String(sale.id),
     code: String(sale.id).padStart(3, "0"),
     paid: sale.id % 2 === 0,
+    ...(sale.id % 2 === 0 && { tip: 1 }),
     day: `2026-03-${10 + (sale.id % 9)}`,
     clock: `${8 + (sale.id % 5)}:30`,
     size: sale.id % 2 ? sale.id : "large",
@@ -185,6 +203,16 @@ describe.each([
     ["TYPES_MIXED", (all) => all.filter((row: Any) => row.fee === wanted.id)],
     ["TYPES_MIXED", (all) => all.map((row: Any) => ([5, 142].includes(row.text) ? 1 : 0))],
     ["TYPES_MIXED", (all) => all.groupBy([], { n: count((row: Any) => row.paid === "true") })],
+    [
+      "TYPES_MIXED",
+      (all) => all.map((row: Any) => ({ zip: row.zip, name: new Map([["30110", 1]]).get(row.zip) ?? 0 })),
+    ],
+    ["NULL_AMBIGUOUS", (all) => all.groupBy([], { all: sum((row: Any) => row.tip * 2) })],
+    [
+      "ARGUMENT_MISREAD",
+      (all) =>
+        all.withFields({ twice: (row: Any) => { 2 * row.amount; } }),
+    ],
     ["BIGINT_AS_NUMBER", (all) => all.filter((row: Any) => row.id === 7n)],
     ["DATE_AS_TEXT", (all) => all.filter((row: Any) => row.day > new Date("2026-03-12"))],
     ["TEXT_AS_NUMBER", (all) => all.map((row: Any) => row.text + row.fee)],
@@ -211,6 +239,11 @@ describe.each([
         row.fee + row.code,
         `${row.text}${row.fee}`,
       ]),
+    (all) =>
+      all.groupBy([], {
+        a: sum((row: Any) => (row.paid ? row.tip * 2 : 0)),
+        b: sum((row: Any) => (row.tip ?? 0) * 2),
+      }),
     (all) => all.orderBy(["code", "day", "town"]),
     (all) => all.groupBy("size", { all: sum("amount") }),
   ])("nothing is found in %s", async (plan) => {
@@ -231,6 +264,20 @@ describe("in a guessed CSV file", () => {
     const declared = guess({ fields: { zip: "string?" } });
     expect(await berlin(declared).count()).toBe(1);
     expect(await outcomeOf(from(file(), declared).orderBy("zip"))).toBe("passes");
+  });
+
+  it("a missing value is not null", async () => {
+    expect(await outcomeOf(from(file()).filter((row: Any) => row.age !== null))).toContain("!= null");
+    expect(
+      await from(file())
+        .filter((row: Any) => row.age !== null && row.age !== undefined)
+        .count(),
+    ).toBe(1);
+  });
+
+  it("pivot takes the text of a number for that number", async () => {
+    const counts = fanfold.pivot("zip", ["980", 10115], count());
+    expect(await from(file()).groupBy([], counts).toArray()).toEqual([{ 980: 1, 10115: 1 }]);
   });
 
   it("a missing value is never equal to its mark", async () => {

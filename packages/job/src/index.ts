@@ -97,6 +97,7 @@ export {
   reducersMax,
   type TaskContext,
 } from "./definition.js";
+export { atSite, CallSite, withoutSite } from "./errors/call-site.js";
 export { chainOf, describeThrown, missingModuleAdvice } from "./errors/describe-thrown.js";
 export { clearlyLacks, type DiskNeed, diskAdvice, sizeText } from "./errors/disk-advice.js";
 export {

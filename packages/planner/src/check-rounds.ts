@@ -1,6 +1,5 @@
 /** Rejects a plan that uses a step from a loop round that may be skipped because the loop ends early. */
-import { FanfoldError } from "@fanfold/job";
-import { atSite, type CallSite } from "./call-site.js";
+import { atSite, type CallSite, FanfoldError } from "@fanfold/job";
 import { nameOf, type PipelineSteps, type Step } from "./pipeline-steps.js";
 import { StepGraph } from "./step-graph.js";
 import { needsOf, usedBy } from "./steps/known-steps.js";

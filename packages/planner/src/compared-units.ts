@@ -1,7 +1,6 @@
 /** Finds the functions that compare an exact time with a `Date`, which JavaScript does as if both were milliseconds. */
 
-import { declaredColumnsOf, isDateType, isExactTime } from "@fanfold/job";
-import { atSite } from "./call-site.js";
+import { atSite, declaredColumnsOf, isDateType, isExactTime } from "@fanfold/job";
 import { typesOfAll } from "./column-types.js";
 import { cannot } from "./effects/effects.js";
 import { type FieldUses, rightField } from "./effects/field-uses.js";
@@ -13,7 +12,7 @@ import { kindOf } from "./steps/known-steps.js";
 import { rowFunctionsOf } from "./traced-rows.js";
 
 /** A variable may hold the field or a `Date` that is made from it, so after any other use the operands are unknown. */
-const plainUse = /^(?:<|===?|\?\?|omit|returned|result|tested result)$/;
+const plainUse = /^(?:<|===?|\?\?|null|omit|returned|result|tested result)$/;
 
 export interface ComparedUnit {
   readonly step: number;
@@ -40,7 +39,7 @@ export function comparedUnits(pipeline: PipelineSteps): readonly ComparedUnit[] 
       : left;
     if (![...types.values()].some(({ type }) => isExactTime(type))) continue;
     for (const f of where ? [where] : rowFunctionsOf(step)) {
-      const uses = code.usesOf(f, f === where);
+      const uses = code.usesOf(f, f === where ? "pair" : "row");
       const field = uses && comparedWithDate(uses, types);
       if (field !== undefined)
         found.push({ step: id, field, problem: problemOf(step, field, types.get(field)!.type) });

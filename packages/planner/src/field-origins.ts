@@ -71,6 +71,19 @@ export function absenceOf(
   return isUneven || pathOf(wanted).length === 1 ? { origins, names: [...names], isUneven } : undefined;
 }
 
+/** Whether the program lists all fields of a step's rows, so that no other data could add this one. */
+export function isListed(pipeline: PipelineSteps, id: number, name: string): boolean {
+  const step = pipeline.steps[id]!;
+  if (step.type === "input") return !("guessed" in pipeline.sources[step.source]!.reader);
+  const before = nameBefore(step, name, pipeline);
+  return (
+    before === undefined ||
+    kindOf(step)
+      .inputs(step)
+      .every((input) => isListed(pipeline, input, before))
+  );
+}
+
 function mayAdd(f: UserFunction, name: string, { code }: PipelineSteps): boolean {
   const row = code.checked(f).usesOf(f)?.row;
   return row?.isComplete !== true || row.fields.has(name);

@@ -1,7 +1,7 @@
+export { withoutSite } from "@fanfold/job";
 export { adviceOn } from "./advice.js";
 export { stepsOfPipeline } from "./builder/builder.js";
 export { mapperBehind, promiseRefused } from "./builder/job-pairs.js";
-export { withoutSite } from "./call-site.js";
 export {
   ancestorsOf,
   Chain,

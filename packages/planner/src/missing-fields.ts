@@ -9,10 +9,9 @@ import { type UserFunction, unwrapped } from "./user-function.js";
 /** `unknown`: the value goes to code that may have a default for it. */
 export type Need = "needed" | "unknown" | "allowed";
 
-/** Compilers turn a default into a comparison with undefined. `=== true` is the usual way to ask for an optional flag. */
+/** `=== true` is the usual way to ask for an optional flag. */
 export const isTest = ({ operation, operand }: FieldUse): boolean =>
-  /^(?:typeof|instanceof|\?\?)$/.test(operation) ||
-  (operation.startsWith("==") && (!operand || operand === "boolean"));
+  /^(?:typeof|instanceof|\?\?)$/.test(operation) || (operation.startsWith("==") && operand === "boolean");
 
 /** @param isPredicate whether only the truth of the result counts, so that `(row) => row.error` is a test */
 export function needOf(field: string, { uses }: FieldUses, isPredicate = false): Need {
@@ -24,15 +23,28 @@ export function needOf(field: string, { uses }: FieldUses, isPredicate = false):
   return operations.some((each) => each !== "call") ? "needed" : "unknown";
 }
 
-export function isPredicateOf(step: Step, f: UserFunction): boolean {
+/** Returns the name of the aggregator whose function this is. In a script, that is in a step of its own. */
+function aggregatorOf(step: Step, f: UserFunction): string | undefined {
   if (step.type === "withFields")
-    return step.runs.some(
-      (run, n) => unwrapped(run).includes(f) && aggregatorOfField(step.fields[n]!) === "count",
-    );
+    return aggregatorOfField(step.fields[step.runs.findIndex((run) => unwrapped(run).includes(f))] ?? "");
   const parts = (kindOf(step).aggregators?.(step) ?? []).flatMap((by) => partsWithin(by));
-  return (
-    /^(?:filter|split|check)$/.test(step.type) || parts.some(({ of, by }) => of === f && by.kind === "count")
-  );
+  return parts.find(({ of }) => of === f)?.by.kind;
+}
+
+export function isPredicateOf(step: Step, f: UserFunction): boolean {
+  return /^(?:filter|split|check)$/.test(step.type) || aggregatorOf(step, f) === "count";
+}
+
+/** Whether one `NaN` from this function spoils a whole result. */
+export function isAggregated(step: Step, f: UserFunction): boolean {
+  return /^(?:sum|mean)$/.test(aggregatorOf(step, f) ?? "");
+}
+
+export interface Reading {
+  readonly need: Need;
+  readonly uses: FieldUses;
+  /** Those of the plan's joins. */
+  readonly prefixes: readonly string[];
 }
 
 const plain = (name: string): string => name.toLowerCase().replace(/[\s_-]/g, "");
@@ -44,20 +56,22 @@ const plain = (name: string): string => name.toLowerCase().replace(/[\s_-]/g, ""
 export function meantField(
   field: string,
   names: readonly string[],
-  {
-    need,
-    reads,
-    prefixes,
-  }: { readonly need: Need; readonly reads: ReadonlySet<string>; readonly prefixes: readonly string[] },
+  { need, uses, prefixes }: Reading,
 ): string | undefined {
   const name = pathOf(field).at(-1)!;
+  const sorted = (text: string): string => [...text].sort().join("");
+  const isSwapped = (each: string): boolean =>
+    name.length > 2 && each[0] === name[0] && sorted(each) === sorted(name);
   const near =
-    nearestField(name, names) ?? names.find((each) => prefixes.some((prefix) => prefix + each === name));
+    nearestField(name, names) ??
+    names.find((each) => isSwapped(each) || prefixes.some((prefix) => prefix + each === name));
   if (near === undefined || need === "needed") return near;
-  if ([...reads].some((each) => pathOf(each).at(-1) === near)) return undefined;
+  // As in `row.userId ?? row.user_id`.
+  if ([...uses.reads].some((each) => pathOf(each).at(-1) === near && needOf(each, uses) === "allowed"))
+    return undefined;
   const letters = (text: string): string => text.replace(/\d/g, "");
-  const isLike = name.length > 4 && letters(name) !== letters(near);
-  return plain(name) === plain(near) || isLike ? near : undefined;
+  const isLike = Math.max(name.length, near.length) > 4 && letters(name) !== letters(near);
+  return plain(name) === plain(near) || isSwapped(near) || isLike ? near : undefined;
 }
 
 export function shownField(field: string): string {
@@ -68,16 +82,20 @@ export function lackText(field: string): string {
   return `reads the field ${shownField(field)}, which its rows lack.`;
 }
 
-/** Judges a read among rows that have exactly these fields. */
+/**
+ * Judges a read among rows that have exactly these fields.
+ * @param isListed whether the program itself has left the field out, so that a default would always apply
+ */
 export function lackAmong(
   field: string,
   names: readonly string[],
-  use: Parameters<typeof meantField>[2],
+  use: Reading,
+  isListed = false,
 ): { readonly code: WarningCode; readonly text: string } | undefined {
   const meant = meantField(field, names, use);
-  if (meant === undefined && use.need === "allowed") return undefined;
-  const code = meant !== undefined || use.need === "needed" ? "FIELD_MISSING" : "FIELD_UNCHECKED";
+  if (meant === undefined && use.need === "allowed" && !isListed) return undefined;
+  const code = meant !== undefined || isListed || use.need === "needed" ? "FIELD_MISSING" : "FIELD_UNCHECKED";
   const isPrefixed = use.prefixes.some((prefix) => prefix + meant === field);
   const reason = isPrefixed ? " A prefix renames only the fields that both sides of its join have." : "";
-  return { code, text: `${lackText(field)}${reason} ${fieldAdvice(names, meant)}` };
+  return { code, text: `${lackText(field)}${reason} ${fieldAdvice(names, meant, !isListed)}` };
 }

@@ -3,8 +3,7 @@
  * numbers on every machine, and the log can name steps by them.
  */
 
-import type { InputSpec, TransactionalSink, Warning, WriterSpec } from "@fanfold/job";
-import type { CallSite } from "./call-site.js";
+import type { CallSite, InputSpec, TransactionalSink, Warning, WriterSpec } from "@fanfold/job";
 import type { Effects } from "./effects/effects.js";
 import type { JobCode } from "./effects/job-code.js";
 import type { RecordedStep, Round, Sources } from "./step-kind.js";

@@ -2,8 +2,7 @@
  * Adds to a message about a step the line that added the step. A message needs no code for that if it is given while the step
  * is added (`StepList`), or if it begins with the step, as `"by shop"`, `The step "by shop"` or `rename()` do.
  */
-import type { Warning } from "@fanfold/job";
-import { atSite, type CallSite } from "./call-site.js";
+import { atSite, type CallSite, type Warning } from "@fanfold/job";
 import { nameOf, type PipelineSteps, type Step } from "./pipeline-steps.js";
 
 type Steps = Pick<PipelineSteps, "steps" | "sites">;

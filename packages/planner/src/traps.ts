@@ -1,22 +1,37 @@
 /** Finds the mistakes in users' functions that JavaScript accepts in silence, and lists what the tasks must watch for the rest. */
 
-import { fieldAdvice, fieldsTakenBy, nearestField, type Warning, type WarningCode } from "@fanfold/job";
-import { atSite } from "./call-site.js";
+import {
+  atSite,
+  fieldAdvice,
+  fieldsTakenBy,
+  nearestField,
+  type Warning,
+  type WarningCode,
+} from "@fanfold/job";
 import { noDecisions } from "./decisions.js";
 import { cannot } from "./effects/effects.js";
-import { type FieldUses, pathOf, rightField } from "./effects/field-uses.js";
-import { type Absence, absenceOf, type Origin } from "./field-origins.js";
-import { isPredicateOf, lackAmong, lackText, meantField, type Need, needOf } from "./missing-fields.js";
+import { type FieldUses, pathOf, rightField, type Takes } from "./effects/field-uses.js";
+import { type Absence, absenceOf, isListed, type Origin } from "./field-origins.js";
+import {
+  isAggregated,
+  isPredicateOf,
+  lackAmong,
+  lackText,
+  meantField,
+  type Need,
+  needOf,
+  type Reading,
+} from "./missing-fields.js";
 import type { PipelineSteps, Step, StepOutput } from "./pipeline-steps.js";
 import { shown } from "./schema.js";
 import { fieldsReturnedBy } from "./source/function-fields.js";
-import { TopFunctions } from "./source/syntax-tree.js";
+import { nodesOf, TopFunctions, treeOf } from "./source/syntax-tree.js";
 import { aboutStep } from "./step-lines.js";
 import { functionsOf, kindOf } from "./steps/known-steps.js";
 import { orderTrap } from "./text-order.js";
 import { rowFunctionsOf, type TracedRows, tracedRows } from "./traced-rows.js";
 import type { UserFunction } from "./user-function.js";
-import { isDeclaredText, type ValueTrap, valueTraps } from "./value-traps.js";
+import { isDeclaredText, nanTraps, type Recall, type ValueTrap, valueTraps } from "./value-traps.js";
 
 interface Placed {
   readonly step: number;
@@ -111,6 +126,8 @@ class Search {
       // The later rounds of a loop have the functions of the first.
       if (of === undefined || (step.round?.number ?? 1) > 1) continue;
       for (const f of rowFunctionsOf(step)) this.#searchFunction(f, id, of);
+      if (step.type === "mapAsync" && step.policy.size !== undefined)
+        this.#searchFunction(step.run, id, of, "batch");
       if (step.type === "joinOn" && step.where) this.#searchCondition(step, id);
       this.#searchOrder(step, id);
       this.#searchNamed(step, id, of);
@@ -128,39 +145,70 @@ class Search {
       else this.traps.values.push({ ...each, ...place });
   }
 
-  #searchFunction(f: UserFunction, id: number, of: number): void {
+  #searchFunction(f: UserFunction, id: number, of: number, takes: Takes = "row"): void {
     const [step, code] = [this.#pipeline.steps[id]!, this.#pipeline.code.checked(f)];
-    const uses = code.usesOf(f);
+    const uses = code.usesOf(f, takes);
     if (uses === undefined) return;
-    const recall = (): ((row: unknown) => unknown) | undefined =>
-      f.length === 1 && cannot(code.effectsOf(f, "all"), "acts", "modifies") ? (f as never) : undefined;
-    this.#add(valueTraps(uses, this.traced[of]!, recall), { step: id, of, f });
-    if (uses.countsSecond && !("side" in step && Object.keys(Object(step.side)).length > 0))
+    const isPure = (): boolean => cannot(code.effectsOf(f, "all"), "acts", "modifies");
+    const recall: Recall = () => (takes === "row" && f.length === 1 && isPure() ? (f as never) : undefined);
+    const traps = [
+      ...valueTraps(uses, this.traced[of]!, recall),
+      ...(isAggregated(step, f) ? nanTraps(uses) : []),
+    ];
+    this.#add(traps, { step: id, of, f });
+    if (
+      uses.countsSecond &&
+      takes === "row" &&
+      !("side" in step && Object.keys(Object(step.side)).length > 0)
+    )
       this.#warn(id, "ARGUMENT_MISREAD", secondIsNoIndex);
-    // A helper in another file may belong to a library, which asks any object for members. So only a near name counts there.
-    const whole = this.#pipeline.code.checked(f, true).usesOf(f) ?? uses;
+    const needsResult = step.type === "filter" || step.type === "withFields" || step.type === "map";
+    if (
+      needsResult &&
+      returnsNothing(f) &&
+      (step.type === "filter" || code.effectsOf(f, "all").acts === "cannot")
+    )
+      this.#warn(id, "ARGUMENT_MISREAD", "has a function with a block in braces, but without return.");
+    this.#searchReads(
+      { step: id, of, f },
+      uses,
+      this.#pipeline.code.checked(f, true).usesOf(f, takes) ?? uses,
+      recall,
+    );
+  }
+
+  /** @param whole follows the helpers in other files too. One may belong to a library, which asks any object for members, so only a near name counts there. */
+  #searchReads(
+    { step: id, of, f }: Placed & { f: UserFunction },
+    uses: FieldUses,
+    whole: FieldUses,
+    recall: Recall,
+  ): void {
+    const step = this.#pipeline.steps[id]!;
     if (!uses.row.isComplete && !whole.row.isComplete) return;
     for (const field of new Set([...uses.reads, ...whole.reads])) {
       const absence = isBuiltIn(field) ? undefined : absenceOf(this.#pipeline, this.traced, of, field);
       if (absence === undefined) continue;
-      const isPredicate = absence.isUneven && isPredicateOf(step, f);
+      const isOwn = uses.reads.has(field) && !this.#isShared(f, field, absence);
       const isAllowed =
-        needOf(field, whole, isPredicate) === "allowed" ||
-        !uses.reads.has(field) ||
-        this.#isShared(f, field, absence);
-      const use = {
-        need: isAllowed ? "allowed" : needOf(field, uses),
-        reads: whole.reads,
-        prefixes: this.#pipeline.prefixes ?? [],
-      } as const;
-      const meantAmong = (names: readonly string[]): string | undefined => meantField(field, names, use);
+        !isOwn || needOf(field, whole, absence.isUneven && isPredicateOf(step, f)) === "allowed";
+      const need = isAllowed ? "allowed" : needOf(field, uses);
+      const reading: Reading = { need, uses: whole, prefixes: this.#pipeline.prefixes ?? [] };
       if (!absence.isUneven && absence.origins.length === 0) {
-        const warning = lackAmong(field, absence.names, use);
+        // A function with a name may serve other programs too.
+        const isInline = (f.name === "" || step.type === "withFields") && String(f).includes(field);
+        const warning = lackAmong(
+          field,
+          absence.names,
+          reading,
+          isOwn && isInline && isListed(this.#pipeline, of, field),
+        );
         if (warning !== undefined) this.#warn(id, warning.code, warning.text);
         continue;
       }
       const isCertain = !absence.isUneven || uses.certain.has(field);
-      const own = { field, need: use.need, isCertain, isUnpacked: uses.unpacked.has(field), meantAmong };
+      const meantAmong = (names: readonly string[]): string | undefined => meantField(field, names, reading);
+      const own = { field, need, isCertain, isUnpacked: uses.unpacked.has(field), meantAmong } as const;
       this.traps.reads.push({ ...absence, ...own, step: id, of, f: isCertain ? undefined : recall() });
     }
   }
@@ -177,7 +225,7 @@ class Search {
 
   /** Judges the `where` of a join like a function of one row that has the fields of both sides. */
   #searchCondition(step: Extract<Step, { type: "joinOn" }>, id: number): void {
-    const uses = this.#pipeline.code.checked(step.where!).usesOf(step.where!, true);
+    const uses = this.#pipeline.code.checked(step.where!).usesOf(step.where!, "pair");
     if (uses === undefined) return;
     const [left, right] = [this.traced[step.of]!, this.traced[step.other]!];
     const { fields = [], names: prefixed = [] } = step.prefixed ?? {};
@@ -200,7 +248,7 @@ class Search {
       if (absence === undefined || absence.origins.length > 0) continue;
       const isUsed = !absence.isUneven || uses.certain.has(field);
       const need = isUsed ? needOf(field, uses, absence.isUneven) : "allowed";
-      const warning = lackAmong(name, absence.names, { need, reads: uses.reads, prefixes: [] });
+      const warning = lackAmong(name, absence.names, { need, uses, prefixes: [] });
       if (warning !== undefined) this.#warn(id, warning.code, warning.text);
     }
   }
@@ -258,4 +306,10 @@ class Search {
 function isBuiltIn(field: string): boolean {
   const name = pathOf(field).at(-1)!;
   return name in {} || name === "toJSON";
+}
+
+function returnsNothing(f: UserFunction): boolean {
+  const tree = treeOf(f);
+  if (tree?.body.type !== "BlockStatement" || tree.body.body.length === 0 || tree.generator) return false;
+  return nodesOf(tree.body).every(({ type }) => type !== "ReturnStatement" && type !== "ThrowStatement");
 }

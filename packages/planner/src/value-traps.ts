@@ -17,7 +17,7 @@ import {
   withGuessCalls,
 } from "@fanfold/job";
 import { type FieldUse, type FieldUses, type Literal, literalOf, pathOf } from "./effects/field-uses.js";
-import { isTest, shownField } from "./missing-fields.js";
+import { isTest, needOf, shownField } from "./missing-fields.js";
 import type { TracedRows, TracedType } from "./traced-rows.js";
 
 /** As an operand, `object` is a new `Date`. As the kind of a field, it is a list or a struct. */
@@ -25,6 +25,9 @@ type Kind = Literal | "day" | "Date" | "Temporal" | "Decimal" | "object";
 
 /** A warning for a value that shows the mistake, `true` for one that fits it, `false` for one that does not, or undefined. */
 export type Verdict = Warning | boolean | undefined;
+
+/** Returns the function, if it has no effects and may therefore be called again. */
+export type Recall = () => ((row: unknown) => unknown) | undefined;
 
 export interface ValueTrap {
   readonly fields: readonly string[];
@@ -201,18 +204,19 @@ function mistakeOf(site: Site, kind: Kind, other: Kind): Warning | undefined {
   );
 }
 
-/** Returns the mistakes that the types prove, and the traps that tasks must watch. @param recall is the function, if it has no effects */
+/** Returns the mistakes that the types prove, and the traps that tasks must watch. */
 export function valueTraps(
   { uses }: FieldUses,
   { types }: TracedRows,
-  recall: () => ((row: unknown) => unknown) | undefined,
+  recall: Recall,
 ): readonly (Warning | ValueTrap)[] {
   return uses.flatMap((use): readonly (Warning | ValueTrap)[] => {
     const { field, operation, operand } = use;
     const fields = [field, typeof operand === "object" ? operand.field : []].flat();
     const all = uses.filter((each) => fields.includes(each.field));
-    // A function that asks for the type handles several.
+    if (operation === "null") return nullTrap(field, types.get(field), all);
     if (operand === undefined || !/^(?:===?|[<+/])$/.test(operation)) return [];
+    // A function that asks for the type handles several.
     if (all.some((each) => /^(?:typeof|instanceof)$/.test(each.operation))) return [];
     const type = types.get(field);
     const kinds = kindsOf(type);
@@ -255,24 +259,61 @@ function areConfused(values: readonly unknown[]): boolean {
   return values.length === 1 || (Array.isArray(a) === Array.isArray(b) && hashOf(a, 0) === hashOf(b, 0));
 }
 
+function ifUndefined(field: string, warning: Warning): ValueTrap {
+  const judge = (_values: unknown, row: unknown): Verdict => {
+    // A getter could tell that it is asked once more.
+    const own = Object.getOwnPropertyDescriptor(Object(row), field);
+    return (own ? "value" in own && own.value === undefined : !(field in Object(row))) ? warning : undefined;
+  };
+  return { fields: [field], open: () => judge };
+}
+
 /** Watches a test such as `row.age !== "NA"`, whose cells the guess has turned into missing values. */
 function markTrap({ use, type, all }: Site, kind: Kind): readonly ValueTrap[] {
   if (kind !== "number" || use.operand !== "text" || !/^===?$/.test(use.operation) || !type?.origin?.guess)
     return [];
-  const warning: Warning = {
-    code: "TYPES_MIXED",
-    text: `compares ${shownField(use.field)} with a text, but it is a number, or undefined for a cell such as NA. Compare it with undefined.`,
-  };
-  const judge = ([value]: readonly unknown[]): Verdict => (value === undefined ? warning : undefined);
-  return all.some(isTest) ? [] : [{ fields: [use.field], open: () => judge }];
+  const text = `compares ${shownField(use.field)} with a text, but it is a number, or undefined for a cell such as NA. Compare it with undefined.`;
+  return all.some(isTest) ? [] : [ifUndefined(use.field, { code: "TYPES_MIXED", text })];
+}
+
+/** Watches `row.age !== null` on a field whose reader gives `undefined` instead. */
+function nullTrap(
+  field: string,
+  type: TracedType | undefined,
+  all: readonly FieldUse[],
+): readonly ValueTrap[] {
+  // Each comparison with null counts as a test too.
+  const hasOtherTest = all.filter(isTest).length > all.filter(({ operation }) => operation === "null").length;
+  if (hasOtherTest || type?.origin === undefined || (type.origin.guess && type.origin.reader === "jsonLines"))
+    return [];
+  const text = `compares ${shownField(field)} with null, but its missing values are undefined. Use == null or != null, which know both.`;
+  return [ifUndefined(field, { code: "TYPES_MIXED", text })];
+}
+
+/** Watches the arithmetic of a function whose results are added up. */
+export function nanTraps(all: FieldUses): readonly ValueTrap[] {
+  const fields = all.uses.flatMap(({ field, operation }) => (/^[-+*/]$/.test(operation) ? field : []));
+  return [...new Set(fields)].flatMap((field) => {
+    if (pathOf(field).length > 1 || !all.certain.has(field) || needOf(field, all) !== "needed") return [];
+    const text = `computes with ${shownField(field)}, which some rows lack, so its result would be NaN. Give it a default with ??, or drop those rows with filter().`;
+    const { fields: own, open } = ifUndefined(field, { code: "NULL_AMBIGUOUS", text });
+    return {
+      fields: own,
+      open() {
+        // A field that no row has is reported as such.
+        let [hasValue, warning]: [boolean, Verdict] = [false, undefined];
+        return (values: readonly unknown[], row: unknown): Verdict => {
+          hasValue ||= values[0] !== undefined;
+          warning ??= open()(values, row);
+          return hasValue ? warning : undefined;
+        };
+      },
+    };
+  });
 }
 
 /** Watches a comparison with a variable of unknown type. The function is asked whether a value of another type would match it. */
-function recallTrap(
-  site: Site,
-  kinds: readonly Kind[],
-  recall: () => ((row: unknown) => unknown) | undefined,
-): readonly ValueTrap[] {
+function recallTrap(site: Site, kinds: readonly Kind[], recall: Recall): readonly ValueTrap[] {
   const { use, type } = site;
   const isDeclared = type?.origin !== undefined && !type.origin.guess;
   const canDiffer = (kind: Kind): boolean =>
@@ -284,16 +325,22 @@ function recallTrap(
   const judge = ([value]: readonly unknown[], row: unknown): Verdict => {
     const kind = kindOfValue(value);
     if (kind === undefined) return undefined;
-    const resultWith = (given: unknown): unknown => f({ ...(row as object), [use.field]: given });
+    const resultsWith = (given: unknown): readonly unknown[] => {
+      const result = f({ ...(row as object), [use.field]: given });
+      // A copy of the field shows nothing.
+      const parts = typeof result === "object" ? Object.values(result ?? {}) : [result];
+      return parts.map((part) => (typeof part === "object" || Object.is(part, given) ? undefined : part));
+    };
     try {
       // Against a value of another type, a comparison gives what it gives for NaN.
-      const blank = resultWith(Number.NaN);
-      if (!Object.is(resultWith(value), blank)) return false;
+      const [blank, own] = [resultsWith(Number.NaN), resultsWith(value)];
+      const isBlank = (part: unknown, n: number): boolean => Object.is(part, blank[n]);
       for (const [other, twin] of twinsOf(value, kind)) {
         const mistake = mistakeOf(site, kind, other);
-        if (mistake !== undefined && !Object.is(resultWith(twin), blank)) return mistake;
+        if (mistake && resultsWith(twin).some((part, n) => isBlank(own[n], n) && !isBlank(part, n)))
+          return mistake;
       }
-      return kind === "text" ? false : undefined;
+      return kind === "text" || !own.every(isBlank) ? false : undefined;
     } catch {
       return false;
     }

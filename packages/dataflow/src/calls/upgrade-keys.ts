@@ -1,5 +1,6 @@
 /** The keys under which earlier releases stored the results of calls. Never change these hashes: users would pay for the calls again. */
-import type { StepOf } from "@fanfold/planner";
+import { hasMoreThanFields, isInstanceCopy } from "@fanfold/job";
+import { fieldsReadBy, type StepOf } from "@fanfold/planner";
 import { decodeValue, encodeForHash, valueDate, valueFineTime } from "@fanfold/records";
 import { type CodeDigest, digestOf, digestOfKey } from "./call-keys.js";
 import type { Entry } from "./journal-format.js";
@@ -8,6 +9,33 @@ import type { KeyedResults } from "./keyed-results.js";
 /** Returns the digests that a journal of this code may have in its name. That of 0.3.0 is the digest of the text. */
 export function sourceDigestsOf({ current, ofText }: CodeDigest): readonly string[] {
   return [current, ofText];
+}
+
+/**
+ * Returns the key of a model whose `toJSON()` changes none of the fields that the function reads. That is the key of its own fields,
+ * as in 0.10.0 and before.
+ */
+export function keyOfModel(
+  { run, policy }: StepOf<"mapAsync">,
+  row: unknown,
+  bytes: Uint8Array,
+): string | undefined {
+  const isModel =
+    policy.version !== undefined &&
+    policy.size === undefined &&
+    hasMoreThanFields(row) &&
+    !isInstanceCopy(row);
+  const read = isModel ? fieldsReadBy(run) : undefined;
+  if (read === undefined) return undefined;
+  const [own, plain] = [{ ...(row as object) }, { ...(decodeValue(bytes) as object) }];
+  const bytesOf = (fields: object): Buffer =>
+    Buffer.from(encodeForHash([...read].map((name) => Reflect.get(fields, name))));
+  try {
+    return bytesOf(own).equals(bytesOf(plain)) ? digestOf(encodeForHash(own)) : undefined;
+  } catch {
+    // A hidden field is no plain data.
+    return undefined;
+  }
 }
 
 /** Returns the key of a row with finer digits in 0.10.0 and before, whose readers cut times to milliseconds. */

@@ -110,6 +110,10 @@ function declarationsFor(f: AnyFunction, search: Search, callers: readonly unkno
 /** Returns the code of a value of the same types. The checks need no more, and equal code is analyzed only once. */
 function sampleCode(value: unknown): string | undefined {
   if (isDateObject(value)) return "new Date(0)";
+  if (value instanceof Map) {
+    const keys = sampleCode(value.keys().take(elementsMax).toArray());
+    return keys && `new Map(${keys}.map((key) => [key, globalThis.unknown]))`;
+  }
   if (!Array.isArray(value) && !(value instanceof Set)) return scalarCode(value);
   const codes = new Set(Iterator.from<unknown>(value).take(elementsMax).map(scalarCode));
   if (codes.size === 0 || codes.has(undefined)) return undefined;

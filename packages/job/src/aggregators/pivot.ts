@@ -46,12 +46,16 @@ export function pivot(
 }
 
 function ofRowsWith(field: string, value: Label, by: Aggregator<unknown, unknown>): RowAggregator<unknown> {
-  const asBigint = Number.isInteger(value) ? BigInt(value) : value;
+  // A result is named by the text of its value, so that text decides.
+  const [text, number] = [String(value), String(Number(value)) === String(value) ? Number(value) : value];
+  const asBigint = Number.isInteger(number) ? BigInt(number) : value;
   const dayMs = /^\d{4}-\d\d-\d\d$/.test(String(value)) ? Date.parse(String(value)) : undefined;
   const has = (row: unknown): boolean => {
     const own = takenOf(row, field);
     return (
-      own === value ||
+      own === text ||
+      own === number ||
+      (typeof own === "boolean" && String(own) === text) ||
       own === asBigint ||
       (typeof own === "object" && dayMs !== undefined && asDate(own)?.getTime() === dayMs)
     );

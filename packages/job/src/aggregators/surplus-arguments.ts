@@ -1,4 +1,5 @@
 /** Refuses arguments that an aggregator or a window function does not take. JavaScript accepts them, and SQL or Spark gives them a meaning. */
+import { atSite, CallSite } from "../errors/call-site.js";
 import { FanfoldError } from "../errors/fanfold-error.js";
 
 const ranked = (name: string): string =>
@@ -30,6 +31,9 @@ export function refuseSurplus(name: string, surplus: readonly unknown[]): void {
   if (isMapped || surplus.every((value) => value === undefined)) return;
   throw new FanfoldError(
     "JOB_INVALID",
-    `${name}() gets more arguments than it takes. ${advice[name] ?? "Leave out the others."}`,
+    atSite(
+      new CallSite(4),
+      `${name}() gets more arguments than it takes. ${advice[name] ?? "Leave out the others."}`,
+    ),
   );
 }

@@ -225,12 +225,16 @@ function lackingReads(stage: ObservedStage, others: () => readonly ObservedStage
 }
 
 /** Continues a message about a field that a function reads, and that its rows lack. */
-export function fieldAdvice(names: readonly string[], meant: string | undefined): string {
+export function fieldAdvice(
+  names: readonly string[],
+  meant: string | undefined,
+  mayBeOptional = true,
+): string {
   if (meant !== undefined) return `Did you mean ${JSON.stringify(meant)}?`;
   const shown = names.slice(0, fieldsShownMax).map((name) => JSON.stringify(name));
   const known =
     names.length === 0 ? "" : `They have ${shown.join(", ")}${names.length > fieldsShownMax ? ", …" : "."} `;
-  return `${known}Correct the name or, if the field is optional, give it a default with ??.`;
+  return `${known}Correct the name${mayBeOptional ? " or, if the field is optional, give it a default with ??" : ", or declare or keep the field"}.`;
 }
 
 /** A column seems renamed if the files without it have another, which those with it lack. */

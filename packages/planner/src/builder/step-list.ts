@@ -1,7 +1,14 @@
 /** The steps that `plan` has made so far, and their names. */
 
-import { FanfoldError, hasLateFields, isSwitchedOff, type Warning, WarningList } from "@fanfold/job";
-import { atSite, CallSite } from "../call-site.js";
+import {
+  atSite,
+  CallSite,
+  FanfoldError,
+  hasLateFields,
+  isSwitchedOff,
+  type Warning,
+  WarningList,
+} from "@fanfold/job";
 import { typesOfAll } from "../column-types.js";
 import { cannot, joinedEffects } from "../effects/effects.js";
 import { nameIn, type PipelineSteps, type Step } from "../pipeline-steps.js";

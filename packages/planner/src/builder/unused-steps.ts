@@ -1,6 +1,5 @@
 /** Warns about steps that no output depends on. They never run, which is a surprise if they check or save something. */
-import { type Warning, withCode } from "@fanfold/job";
-import type { CallSite } from "../call-site.js";
+import { type CallSite, type Warning, withCode } from "@fanfold/job";
 import { nameOf, type PipelineSteps } from "../pipeline-steps.js";
 import { StepGraph } from "../step-graph.js";
 import { functionsOf, kindOf } from "../steps/known-steps.js";

@@ -1,4 +1,5 @@
 import {
+  type CallSite,
   extensionOf,
   isSink,
   jsonLines,
@@ -6,7 +7,6 @@ import {
   type SinkExtension,
   type WriterSpec,
 } from "@fanfold/job";
-import type { CallSite } from "../call-site.js";
 import type { StepOutput } from "../pipeline-steps.js";
 import type { Planned } from "./planned.js";
 import type { StepList } from "./step-list.js";

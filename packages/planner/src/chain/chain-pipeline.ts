@@ -1,6 +1,7 @@
 /** Turns chains into the inputs and the `plan` function of a pipeline. */
 
 import {
+  atSite,
   catalogScheme,
   FanfoldError,
   isLoadedOnce,
@@ -13,7 +14,6 @@ import { PlannedRows } from "../builder/planned-rows.js";
 import { refuseSurplus } from "../builder/step-arguments.js";
 import type { StepList } from "../builder/step-list.js";
 import { WrittenRows } from "../builder/written-rows.js";
-import { atSite } from "../call-site.js";
 import { type Chain, type ChainInput, type ChainRound, chainSites, withChainsReplaced } from "./chain.js";
 import { neededBy, warningsOfChecks } from "./chain-checks.js";
 import { withHoistedFunctions } from "./hoisted-functions.js";

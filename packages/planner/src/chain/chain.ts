@@ -4,6 +4,7 @@
  * step needs no code here.
  */
 import {
+  CallSite,
   FanfoldError,
   type Guess,
   isPromiseObject,
@@ -14,7 +15,6 @@ import {
 } from "@fanfold/job";
 import { InputRows, KeyedRows, PlannedRows } from "../builder/planned-rows.js";
 import { stepsMax } from "../builder/step-list.js";
-import { CallSite } from "../call-site.js";
 import { shown } from "../schema.js";
 
 /** The arguments of one call of `from()`. */

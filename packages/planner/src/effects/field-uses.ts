@@ -11,7 +11,7 @@ export interface FieldUse {
   readonly field: string;
   /**
    * An operator, with `<` for all orderings and `===` and `==` for their negations too, or a method such as `.getDay`. `call` passes the
-   * field to unknown code, `convert` makes it a number, a date or a text, `key` looks something up with it, `returned` returns it, `result`
+   * field to unknown code, `convert` makes it a number, a date or a text, `null` is `=== null`, `key` looks something up with it, `returned` returns it, `result`
    * returns it in an object, and `omit` names it beside a rest element. `tested result` tests, or gives a default to, an expression that contains it.
    */
   readonly operation: string;
@@ -26,6 +26,9 @@ export interface Origins {
   /** Whether it has no fields beyond those. */
   readonly isComplete: boolean;
 }
+
+/** A function gets a row, the two rows of a join, or a list of rows. */
+export type Takes = "row" | "pair" | "batch";
 
 export interface FieldUses {
   /** The fields that it reads from the row, or from a copy that has no other source for them. */

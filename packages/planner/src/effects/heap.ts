@@ -156,10 +156,15 @@ export class Heap {
     if (reflection.includes(name)) return this.escape(value);
     // The buffer of a typed array is a way to the same memory.
     const memory = name === "buffer" ? [...value, this.result] : [];
-    return union(memory, ...value.map((thing) => this.#fieldOf(thing, name)));
+    // After `row = row.user`, a variable has both objects, and the field may be in either.
+    const holders = this.notes
+      ? value.filter((thing) => thing.fields.has(name) || thing.isArgument || this.notes!.hasRow(thing))
+      : [];
+    const isSole = holders.length < 2;
+    return union(memory, ...value.map((thing) => this.#fieldOf(thing, name, isSole)));
   }
 
-  #fieldOf(thing: Thing, name: string | undefined): Value {
+  #fieldOf(thing: Thing, name: string | undefined, isSole: boolean): Value {
     if (thing.is("builtIn")) {
       if (thing.name === "process.env") this.note("unknown", "draws");
       if (thing.name === "process.env" || constant.test(`${thing.name}.${name}`)) return [];
@@ -175,9 +180,9 @@ export class Heap {
     // It may have getters, or be an iterator.
     if (thing.is("foreign", "result")) this.note("unknown", "hasState", "draws");
     if (name !== undefined && this.notes?.hasRow(thing))
-      found.push(this.notes.field(name, found.length === 0));
+      found.push(this.notes.field(name, isSole && found.length === 0));
     else if (thing.is("row", "part"))
-      found.push(this.notes?.inner(thing, name, found.length === 0) ?? this.part);
+      found.push(this.notes?.inner(thing, name, isSole && found.length === 0) ?? this.part);
     if (thing.is("given", "foreign", "result", "data")) found.push(thing);
     if (thing.isOuter && thing !== this.params && !thing.is("numbers")) found.push(this.content);
     return found;

@@ -10,14 +10,13 @@ import {
   type FunctionNode,
   forEachChild,
   leavesOf,
-  nameOf,
 } from "../source/syntax-tree.js";
 import { callMethod, callValue, globals, writingMethods } from "./built-ins.js";
 import { fillsCache } from "./caches.js";
 import { type Answer, allAnswers, type Effects, effectNames, type PlainArguments } from "./effects.js";
-import type { FieldUses } from "./field-uses.js";
+import type { FieldUses, Takes } from "./field-uses.js";
 import { type Call, Heap, type Kind, Thing, union, type Value } from "./heap.js";
-import { isParams, type Scopes, type Variable } from "./scopes.js";
+import { isParams, type Scopes, type Variable, keyName } from "./scopes.js";
 import { UseNotes } from "./use-notes.js";
 
 type NodeOf<T extends AnyNode["type"]> = Extract<AnyNode, { type: T }>;
@@ -80,10 +79,11 @@ export class Interpreter {
   }
 
   /** Returns undefined for a function beyond the limits. */
-  usesOf(node: AnyNode, isCondition: boolean): FieldUses | undefined {
+  usesOf(node: AnyNode, takes: Takes): FieldUses | undefined {
     const [heap, notes] = [this.#heap, new UseNotes(this.#heap.row)];
     heap.notes = this.#notes = notes;
-    const result = this.#run(node, [[heap.row], [isCondition ? notes.right : notes.second], [heap.given]]);
+    const first = takes === "batch" ? heap.filled(new Thing("list"), [heap.row]) : [heap.row];
+    const result = this.#run(node, [first, [takes === "pair" ? notes.right : notes.second], [heap.given]]);
     return this.#steps > stepsMax ? undefined : notes.end(result, heap);
   }
 
@@ -191,8 +191,8 @@ export class Interpreter {
     if (disposes(node)) this.#unknown();
     if (node.type === "BinaryExpression") {
       const [left, right] = [value(node.left), value(node.right)];
-      if (/^[=!]==$/.test(node.operator)) this.#notes?.compare(left, right);
-      if (node.operator === "in") this.#notes?.ask(node.left);
+      if (/^[=!]==$/.test(node.operator)) this.#notes?.compare(left, right, node.right);
+      if (node.operator === "in") this.#notes?.ask(node.left, right);
       if (/^[=!]=/.test(node.operator)) heap.compare(left, right, node.operator);
       else this.#notes?.operate(node.operator, left, right);
       if (/^[-+*/%]/.test(node.operator)) return this.#notes?.derive(this.#computed, [...left, ...right]);
@@ -488,11 +488,6 @@ export class Interpreter {
     if (f.async || f.params.length >= argumentsMax || (f.generator && heap.isLoading)) return this.#unknown();
     return f.generator ? heap.filled(this.#maker(f.body, frame)("list"), result) : result;
   }
-}
-
-/** Returns `undefined` for a key that is computed, or may be an index. */
-function keyName(key: AnyNode, isComputed: boolean): string | undefined {
-  return nameOf(key, isComputed)?.replace(/^\d+$/, "") || undefined;
 }
 
 function isWithin(inner: FunctionNode, outer: AnyNode): boolean {

@@ -3,7 +3,7 @@ import { ownModules } from "../source/bundle-parts.js";
 import { type AnyNode, moduleOf, sourceCharsMax, treeOf } from "../source/syntax-tree.js";
 import type { UserFunction } from "../user-function.js";
 import { allAnswers, type Effects, joinedEffects, noEffects, type PlainArguments } from "./effects.js";
-import type { FieldUses } from "./field-uses.js";
+import type { FieldUses, Takes } from "./field-uses.js";
 import { Interpreter } from "./interpreter.js";
 import { Scopes } from "./scopes.js";
 
@@ -19,8 +19,7 @@ export class JobCode {
   readonly #read: () => string;
   #bundle: { readonly scopes: Scopes; readonly packages: string } | undefined;
   readonly #found = new WeakMap<object, Partial<Record<`${Question} ${PlainArguments}`, Effects>>>();
-  readonly #uses = new WeakMap<object, FieldUses | undefined>();
-  readonly #usesOfConditions = new WeakMap<object, FieldUses | undefined>();
+  readonly #uses = new Map<Takes, WeakMap<object, FieldUses | undefined>>();
 
   /** @param read returns the job's bundle. It is called only for a function that uses an outer name. */
   constructor(read: () => string) {
@@ -40,15 +39,15 @@ export class JobCode {
   }
 
   /** Returns what a function does with the fields of its row; undefined if that is not known. */
-  usesOf(f: UserFunction, isCondition = false): FieldUses | undefined {
+  usesOf(f: UserFunction, takes: Takes = "row"): FieldUses | undefined {
     const tree = treeOf(f) as AnyNode | undefined;
     if (tree === undefined) return undefined;
-    const uses = isCondition ? this.#usesOfConditions : this.#uses;
+    const uses = this.#uses.getOrInsertComputed(takes, () => new WeakMap());
     return uses.getOrInsertComputed(tree, () => {
       const { scopes, nodes } = this.#placesOf(tree, f);
       // Functions with the same text may have different outer variables.
       const [own, node] = nodes.length === 1 ? [scopes, nodes[0]!] : [new Scopes(tree), tree];
-      return new Interpreter(own, "all").usesOf(node, isCondition);
+      return new Interpreter(own, "all").usesOf(node, takes);
     });
   }
 

@@ -202,3 +202,8 @@ export function isParams({ name, owner, definitions }: Variable): boolean {
   );
   return params !== undefined && leavesOf(params).some((leaf) => nameOf(leaf, false) === name);
 }
+
+/** Returns `undefined` for a key that is computed, or may be an index. */
+export function keyName(key: AnyNode, isComputed: boolean): string | undefined {
+  return nameOf(key, isComputed)?.replace(/^\d+$/, "") || undefined;
+}

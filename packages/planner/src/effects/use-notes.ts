@@ -167,6 +167,7 @@ export class UseNotes {
     [first = [], ...others]: readonly Value[],
     heap: Heap,
   ): Value | undefined {
+    if (name === "Object.hasOwn") this.ask(call.arguments[1], first);
     if (testing.test(name)) this.test(first);
     if (converting.test(name)) this.#addAll(heap.within(first), "convert");
     const field = name === "Date" && others.length === 0 ? this.#fieldIn(first) : undefined;
@@ -219,8 +220,9 @@ export class UseNotes {
     if (a.some((thing) => this.#fieldsOf.has(thing))) this.#addAll(b, "tested result");
   }
 
-  /** Notes `===` between a field and a side value, which is never the same object. */
-  compare(a: Value, b: Value): void {
+  /** Notes `===` between a field and `null`, or a side value, which is never the same object. */
+  compare(a: Value, b: Value, right: AnyNode): void {
+    if (right.type === "Literal" && right.raw === "null") this.#addAll(a, "null");
     const [own, other] = a.includes(this.second) ? [b, a] : [a, b];
     const field = this.#fieldIn(own);
     if (field !== undefined && other.length === 1 && other[0] === this.second)
@@ -228,8 +230,10 @@ export class UseNotes {
   }
 
   /** Notes a test whether the row has a field, as with `in` or `Object.hasOwn`. */
-  ask(key: AnyNode | undefined): void {
-    if (key?.type === "Literal") this.#asked.add(String(key.value));
+  ask(key: AnyNode | undefined, of: Value = []): void {
+    if (key?.type !== "Literal") return;
+    this.#asked.add(String(key.value));
+    if (of.length === 1 && of[0] === this.#row) this.#reads.add(String(key.value));
   }
 
   call(method: string, self: Value, { arguments: given }: CallNode, heap: Heap): void {
@@ -336,6 +340,11 @@ export class UseNotes {
       return "outer";
     const elements = value.filter((thing) => !thing.is("list", "content"));
     const kinds = new Set(elements.map((thing) => (this.isLiteral(thing) ? thing.name : undefined)));
-    return kinds.size === 1 ? ([...kinds][0] as Operand | undefined) : undefined;
+    // The keys and values of a Map are not told apart.
+    return kinds.size > 1 && operation === "==="
+      ? "outer"
+      : kinds.size === 1
+        ? ([...kinds][0] as Operand | undefined)
+        : undefined;
   }
 }

@@ -1,4 +1,4 @@
-import { userStack } from "@fanfold/job";
+import { userStack } from "./user-stack.js";
 
 /** V8's additions to `Error`, which a pure package has no types for. */
 const errors = Error as {
