@@ -12,19 +12,21 @@ const metricList = (): string => `# Metrics
 
 ${metricsTable()}`;
 
-const paragraphs = (codes: Readonly<Record<string, readonly string[]>>): string =>
-  Object.entries(codes)
-    .map(([code, parts]) => `### ${code}\n\n${parts.join(" ")}`)
-    .join("\n\n");
+const table = (codes: Readonly<Record<string, string>>): string =>
+  [
+    "| Code | Cause |",
+    "|---|---|",
+    ...Object.entries(codes).map(([code, cause]) => `| \`${code}\` | ${cause} |`),
+  ].join("\n");
 
 const warningList = (): string => `${readFileSync(new URL("warnings-intro.txt", import.meta.url), "utf8")}
-## The result may be wrong
+## Stops
 
-${paragraphs(doubtCodes)}
+${table(doubtCodes)}
 
 ## Advice
 
-${paragraphs(adviceCodes)}`;
+${table(adviceCodes)}`;
 
 it.each([
   ["warnings.md", warningList],

@@ -15,8 +15,18 @@ export function warningOf(stored: StoredWarning): {
 }
 
 /** The codes of 0.10.0 that are no longer given. Stored jobs have them, and programs list them in `ignoreWarnings`. */
-export const retiredDoubts: readonly string[] = [];
-export const retiredAdvice: readonly string[] = [];
+export const retiredDoubts: readonly string[] = [
+  "ENCODING_AMBIGUOUS",
+  "FILE_CHANGED",
+  "STORED_ROWS_LOST",
+  "OUTPUT_INCOMPLETE",
+];
+export const retiredAdvice: readonly string[] = [
+  "ENCODING_GUESSED",
+  "ORDER_UNDEFINED",
+  "ESTIMATES_EQUAL",
+  "INSTANCE_EDITED",
+];
 
 /** Up to 0.10.0, these codes of advice failed a run with `failOnWarnings`. */
 export const formerDoubts: readonly string[] = [
