@@ -30,7 +30,7 @@ export async function surface(): Promise<object> {
     exports,
     commands: Object.fromEntries(commandsOf([])),
     routes: httpRoutes.map(({ method, path }) => `${method} ${path}`),
-    warningCodes: { doubts: Object.keys(doubtCodes), advice: Object.keys(adviceCodes) },
+    warningCodes: { doubts: doubtCodes, advice: adviceCodes },
   };
 }
 

@@ -78,8 +78,9 @@ export interface Run {
   readonly store?: UnreliableStore;
 }
 
-/** With the default memory, allocating buffers would take most of the time. */
-export const quiet: { onWarning(): void; memoryBytes: number } = {
+/** The questions order texts that are numbers on purpose. With the default memory, allocating buffers would take most of the time. */
+export const quiet: { onWarning(): void; failOnWarnings: false; memoryBytes: number } = {
+  failOnWarnings: false,
   onWarning: () => undefined,
   memoryBytes: memoryBytesMin,
 };

@@ -1,7 +1,5 @@
 /** The manual's lists say what the code defines. `pnpm docs:lists` runs this file with `--update`, which writes them. */
-import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { adviceCodes, doubtCodes } from "../../packages/job/src/index.js";
 import { metricsTable } from "../../packages/monitor/src/index.js";
 import { commandList } from "./command-list.js";
 import { routeList } from "./route-list.js";
@@ -12,24 +10,7 @@ const metricList = (): string => `# Metrics
 
 ${metricsTable()}`;
 
-const table = (codes: Readonly<Record<string, string>>): string =>
-  [
-    "| Code | Cause |",
-    "|---|---|",
-    ...Object.entries(codes).map(([code, cause]) => `| \`${code}\` | ${cause} |`),
-  ].join("\n");
-
-const warningList = (): string => `${readFileSync(new URL("warnings-intro.txt", import.meta.url), "utf8")}
-## Stops
-
-${table(doubtCodes)}
-
-## Advice
-
-${table(adviceCodes)}`;
-
 it.each([
-  ["warnings.md", warningList],
   ["commands.md", commandList],
   ["metrics.md", metricList],
   ["http-api.md", routeList],

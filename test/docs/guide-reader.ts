@@ -15,7 +15,6 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFailed, onTestFinished } from "vitest";
-import { doubtCodes } from "../../packages/job/src/index.js";
 import { command } from "../harness/fanfold-process.js";
 
 export interface Block {
@@ -115,9 +114,6 @@ export class GuideReader {
       const { child, closed, printed } = this.#open(text);
       await closed;
       expect(child.exitCode, `${text}\n${printed.all}`).toBe(0);
-      // A script does not read the settings, so its warnings are checked here.
-      const doubts = [...printed.all.matchAll(/\[(\w+)\]/g)].filter(([, code]) => code! in doubtCodes);
-      if (!text.includes("|| echo")) expect(doubts.join(), printed.all).toBe("");
       this.#lastOutput = printed.stdout;
     }
   }

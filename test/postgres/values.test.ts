@@ -286,10 +286,11 @@ describe.skipIf(!hasPostgres)("a source", () => {
     );
   });
 
-  it("warns of lost array bounds, and refuses a number that would become infinite", async () => {
+  it("gives VALUE_CHANGED for lost array bounds, and refuses a number that would become infinite", async () => {
     const warnings = collectWarnings();
     await rowsOf(postgres({ query: "SELECT '[0:0]={1}'::int[] AS c", fields: { c: "int32[]" } }));
     expect(warnings).toEqual([expect.stringContaining("first index is not 1")]);
+    expect(console.warn).toHaveBeenCalledWith(expect.stringContaining("[VALUE_CHANGED]"));
     await expect(
       rowsOf(postgres({ query: "SELECT 1e400 + 0.5 AS c", fields: { c: "number" } })),
     ).rejects.toThrow("would round");

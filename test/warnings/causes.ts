@@ -1,6 +1,6 @@
 /** A small cause for each code of a warning. `$/` in the source stands for the folder of the files. */
 import type { WarningCode } from "../../packages/job/src/index.js";
-import { workbookOf, zipOf } from "../../scripts/sweep/zip-files.js";
+import { zipOf } from "../../scripts/sweep/zip-files.js";
 
 export interface Cause {
   readonly files?: Readonly<Record<string, string | Buffer>>;
@@ -38,8 +38,49 @@ function either(chain: string, wrong: string, right: string): Pick<Cause, "chain
 }
 
 const days = { "a.csv": "day,n\n2025-03-03,1\n2025-03-10,2\n" };
-const inDays = (day: string): string =>
-  `from([{ day: "${day}", n: 1 }]).write(inFolders(["day"], jsonLines()))`;
+
+const shops = { north: 10, south: 35 };
+const times = (count: number, row: (n: number) => unknown): unknown[] =>
+  Array.from({ length: count }, (_, n) => row(n));
+
+/** The rows after the remedy of each stop, in any order. */
+export const remedied: Partial<Record<WarningCode, readonly unknown[]>> = {
+  HEADER_AMBIGUOUS: times(12, (amount) => ({ shop: "x", town: "Graz", amount })),
+  FORMAT_AMBIGUOUS: ['{"a":1}', '{"a":2,'],
+  ROW_NOT_DATA: Object.entries(shops).map(([shop, amount]) => ({ shop, amount })),
+  ROW_INCOMPLETE: [...times(25, (n) => ({ a: "x", b: n % 20, c: 3 })), { a: "y", b: 4, c: null }],
+  COLUMN_MISSING: [{ all: 5 }],
+  DATA_LEFT_OUT: [{ a: 1, b: 2 }],
+  INPUT_REPEATED: ["a"],
+  NUMBER_AMBIGUOUS: [
+    { shop: "a", amount: 1500 },
+    { shop: "b", amount: 2250 },
+  ],
+  DATE_AMBIGUOUS: [
+    { day: "2026-04-03T00:00:00.000Z", n: 1 },
+    { day: "2026-06-05T00:00:00.000Z", n: 2 },
+  ],
+  NULL_AMBIGUOUS: [{ all: 4 }],
+  TYPES_MIXED: [{ k: 1 }, { k: 1 }],
+  TEXT_AS_NUMBER: [...times(20, (n) => ({ n: n * 70, m: 1 })), { n: 7, m: 1 }, { n: null, m: 1 }],
+  PRECISION_LOST: ["7000000000000001000"],
+  FIELD_MISSING: [{ Age: 30, n: 1 }],
+  BIGINT_AS_NUMBER: [{ n: 2 }],
+  DATE_AS_TEXT: [{ day: "2025-03-10T00:00:00.000Z", n: 2 }],
+  OBJECTS_COMPARED: [{ day: "2025-03-10T00:00:00.000Z", n: 2, end: "2025-03-10T00:00:00.000Z" }],
+  ORDER_LOST: [{ n: 2 }],
+  LOCAL_TIME: [1, 2].map((n) => ({ n, at: new Date(n).toISOString() })),
+  ARGUMENT_MISREAD: [6],
+  OUTER_STATE: [1],
+  NOT_DETERMINISTIC: [0.5],
+  OBJECT_SHARED: [1, 3, 2],
+  INSTANCE_AMBIGUOUS: [{ price: 5 }],
+  JOIN_AMBIGUOUS: [[1, [{ id: 1 }, { id: 1 }]]],
+  LOOP_UNFINISHED: [4],
+  STEP_UNUSED: [0, 1],
+  TYPE_LOST: [{ price: "1.50" }],
+  SCHEMAS_DIFFER: [{ a: 1 }, { a: 2 }],
+};
 
 export const causes: Partial<Record<WarningCode, Cause>> = {
   HEADER_AMBIGUOUS: guessed(
@@ -47,11 +88,7 @@ export const causes: Partial<Record<WarningCode, Cause>> = {
     "{ skip: 8 }",
   ),
   FORMAT_AMBIGUOUS: guessed('{"a":1}\n{"a":2,\n', '{ format: "textLines" }', "a.log"),
-  ENCODING_AMBIGUOUS: {
-    files: { "a.txt": "Köln\n" },
-    ...either('from("$/a.txt", textLines({ encoding: "…" }))', "latin1", "utf-8"),
-  },
-  ROW_NOT_DATA: guessed("shop,amount\nnorth,10\nsouth,20\neast,15\nTotal,45\n"),
+  ROW_NOT_DATA: guessed("shop,amount\nnorth,10\nsouth,35\nTotal,45\n", '{ totals: "drop" }'),
   ROW_INCOMPLETE: guessed(
     `a,b,c\n${lines(20, (n) => `x,${n},3`)}y,4\n${lines(5, (n) => `x,${n},3`)}`,
     "{ fill: true }",
@@ -72,16 +109,13 @@ export const causes: Partial<Record<WarningCode, Cause>> = {
     earlierOut: "in/old",
     ...either('from("$/…", textLines())', "", "*.txt"),
   },
-  FILE_CHANGED: {
-    files: { "1.txt": "a\n" },
-    later: { "1.txt": "a\nb\n", "2.txt": "c\n" },
-    earlier: 'from("$/*.txt", newFiles(textLines()))',
-    chain: 'from("$/*.txt", newFiles(textLines(), { ifChanged: "ignore" }))',
-    options: { mode: "append" },
-  },
   NUMBER_AMBIGUOUS: guessed("shop;amount\na;1.500\nb;2.250\n", '{ decimal: "," }'),
   DATE_AMBIGUOUS: guessed("day,n\n03/04/2026,1\n05/06/2026,2\n", '{ dateFormat: "dd/MM/yyyy" }'),
-  NULL_AMBIGUOUS: guessed(workbookOf([["n"], [1], ["#DIV/0!"], [2]]), '{ nulls: ["#DIV/0!"] }', "a.xlsx"),
+  NULL_AMBIGUOUS: either(
+    "from([{ n: 2 }, {}]).groupBy([], { all: sum((row) => … * 2) })",
+    "row.n",
+    "(row.n ?? 0)",
+  ),
   TYPES_MIXED: either(
     'from([{ k: 1 }, { k: "1" }]).map(({ k }) => ({ k: … })).orderBy("k")',
     "k",
@@ -91,15 +125,21 @@ export const causes: Partial<Record<WarningCode, Cause>> = {
     files: { "a.csv": `n,m\n${lines(20, (n) => `${n * 70},1`)}soon,1\n7,1\n` },
     ...either('from("$/a.csv"…).orderBy("n")', "", ', guess({ nulls: ["soon"] })'),
   },
-  PRECISION_LOST: guessed("x,n\n0.12345678901234567891,1\n", '{ fields: { x: "string" } }'),
-  VALUE_CHANGED: guessed("base,n\nT,1\nF,2\n", '{ fields: { base: "string" } }'),
+  PRECISION_LOST: {
+    files: { "a.csv": "id,n\n7000000000000001000,1\n" },
+    ...either(
+      'from("$/a.csv", csv({ fields: { id: "…" } })).map(({ id }) => String(id))',
+      "number",
+      "bigint",
+    ),
+  },
   FIELD_MISSING: {
     files: { "a.csv": "Age,n\n30,1\n" },
     ...either('from("$/a.csv").filter((row) => row.… > 18)', "age", "Age"),
   },
   BIGINT_AS_NUMBER: {
     files: { "a.csv": "id,n\n9007199254740993,1\n7,2\n" },
-    ...either('from("$/a.csv").filter((row) => row.id === …)', "7", "7n"),
+    ...either('from("$/a.csv").filter((row) => … === 7).select("n")', "row.id", "Number(row.id)"),
   },
   DATE_AS_TEXT: {
     files: days,
@@ -135,14 +175,10 @@ export const causes: Partial<Record<WarningCode, Cause>> = {
   ),
   INSTANCE_AMBIGUOUS: {
     only: "script",
-    chain: "from([1]).map(() => ({ price: new (class Price { #cents = 5 })() }))",
-  },
-  INSTANCE_EDITED: {
-    only: "script",
     ...either(
-      "from([new (class { fee = 0; toJSON() { return { fee: this.fee / 100 }; } })()])….withFields({ n: () => 1 }).map((row) => Object.assign(row, { fee: 5 }))",
+      "from([1]).map(() => ({ price: new (class Price { #cents = 5; … })() }))",
       "",
-      ".map((row) => row.toJSON())",
+      "toJSON() { return this.#cents; }",
     ),
   },
   JOIN_AMBIGUOUS: either(
@@ -151,14 +187,9 @@ export const causes: Partial<Record<WarningCode, Cause>> = {
     "1",
   ),
   ESTIMATE_COARSE: either(
-    "from(range(410)).map((n) => ({ year: 1980 + (n % 41) })).groupBy([], { middle: … })",
-    'quantiles("year", [0.5])',
-    'median("year")',
-  ),
-  ESTIMATES_EQUAL: either(
-    "from(range(12)).map((n) => ({ mmHg: 755 + n })).groupBy([], { … })",
-    'middle: quantiles("mmHg", [0.4, 0.5])',
-    'middle: median("mmHg")',
+    "from(range(4200)).map((n) => ({ n: 1e9 + n })).groupBy([], { middle: … })",
+    'quantiles("n", [0.5])',
+    'median("n")',
   ),
   OBJECTS_COMPARED: {
     files: days,
@@ -176,14 +207,6 @@ export const causes: Partial<Record<WarningCode, Cause>> = {
     files: days,
     ...either('from("$/a.csv").distinct()….groupBy([], { n: last("n") })', "", '.orderBy("day")'),
   },
-  ORDER_UNDEFINED: {
-    files: days,
-    ...either(
-      'from("$/a.csv").joinOn(from([{ n: 1 }, { n: 2 }]), "n")….groupBy([], { n: last("n") })',
-      "",
-      '.orderBy("day")',
-    ),
-  },
   LOOP_UNFINISHED: either(
     'repeat("up", from([0]), …, (rows) => ({ next: rows.map((n) => n + 1), done: rows.total("most", max()).map((n) => n > 2) }))',
     "2",
@@ -191,9 +214,16 @@ export const causes: Partial<Record<WarningCode, Cause>> = {
   ),
   STEP_UNUSED: {
     only: "job",
-    chain: `definePipeline({ name: "unused", inputs: { n: range(3) }, plan: ({ n }) => (n.distinct(), { n }) })`,
+    ...either(
+      'definePipeline({ name: "unused", inputs: { n: range(2) }, plan({ n }) { const result = n.write(jsonLines()); return { result… }; } })',
+      ": n",
+      "",
+    ),
   },
-  OPTION_IGNORED: { ...guessed("a,b\n1,2\n"), ...either('from("$/a.csv", guess({ … }))', "colour: 1", "") },
+  OPTION_IGNORED: {
+    ...guessed('{"a":1}\n', undefined, "a.jsonl"),
+    ...either('from("$/a.jsonl", guess({ … }))', 'format: "jsonLines", delimiter: ";"', ""),
+  },
   TYPE_LOST: {
     files: { "a.csv": "price\n1.50\n" },
     ...either(
@@ -207,24 +237,21 @@ export const causes: Partial<Record<WarningCode, Cause>> = {
     ...either("from([{ …: 2 }]).write(csv())", "b", "a"),
     options: { mode: "append" },
   },
-  STORED_ROWS_LOST: {
-    earlier: inDays("mon"),
-    chain: inDays("tue"),
-    fixed: inDays("mon"),
-    options: { force: true },
-  },
-  OUTPUT_INCOMPLETE: {
-    earlier: "from([{ n: 1 }])",
-    chain: "from([{ n: 2 }]).filter(({ n }) => n > 5)",
-    options: { mode: "replace-partitions" },
-  },
 
+  COLUMN_ADDED: {
+    files: days,
+    ...either('from("$/a.csv", csv({ fields: { n: "int32"… } }))', ', rebate: "int32?"', ""),
+  },
+  DATA_UNUSUAL: {
+    files: days,
+    ...either(
+      'from("$/a.csv", csv({ fields: { n: "bigint" } })).withFields({ one: ({ n }) => … })',
+      "n / n",
+      "Number(n) / Number(n)",
+    ),
+  },
   HEADER_ABSENT: guessed("1,2.5\n3,4.5\n", '{ header: ["a", "b"] }'),
   DOCUMENT_NOT_ROWS: guessed('{"data":[{"a":1},{"a":2}]}', '{ at: "data" }', "a.json"),
-  ENCODING_GUESSED: guessed(
-    Buffer.from("town,n\nKöln,1\nMünchen,2\n", "latin1"),
-    '{ encoding: "windows-1252" }',
-  ),
   EXTRAS_LEFT_OUT: guessed(
     zipOf({ "a.csv": "a,b\n1,2\n", "README.md": "# Hello" }),
     '{ only: "*.csv" }',

@@ -3,11 +3,11 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import * as fanfold from "../../packages/fanfold/dist/index.js";
-import { adviceCodes, doubtCodes } from "../../packages/job/src/index.js";
+import { adviceCodes, doubtCodes, isDoubt } from "../../packages/job/src/index.js";
 import { tempFolder } from "../harness/fanfold-process.js";
 import { filesBelow } from "../harness/files-below.js";
 import { itEach } from "../tags.js";
-import { type Cause, causes } from "./causes.js";
+import { type Cause, causes, remedied } from "./causes.js";
 
 interface Outcome {
   readonly warnings?: readonly string[];
@@ -41,6 +41,8 @@ const runs: Record<"script" | "job", Run> = {
   },
 };
 
+const sorted = (rows: readonly unknown[]) => rows.map((row) => JSON.stringify(row)).sort();
+
 /** Sets up a folder, and returns a function that runs a chain there. */
 async function prepared(
   { files = {}, later = {}, earlier, earlierOut = "out", options, top, zone }: Cause,
@@ -66,36 +68,41 @@ async function prepared(
       readFileSync(join(out, "_SUCCESS"), "utf8"),
       filesBelow(out).filter((name) => !name.startsWith("_")),
     ];
-  return { start, published };
+  const rows = async (chain: string) => {
+    const reader = /write\((?:csv|parquet)/.test(chain) ? fanfold.guess() : fanfold.jsonLines();
+    return sorted(await fanfold.from<unknown>(join(out, "result"), reader as never).toArray());
+  };
+  return { start, published, rows };
 }
 
 describe.each(["script", "job"] as const)("in a %s,", (place) => {
   const own = Object.entries(causes).filter(([, { only = place }]) => only === place);
   const isBreadth = (code: string): boolean =>
-    place === "job" &&
-    !["OUTER_STATE", "STEP_UNUSED", "NOT_DETERMINISTIC", "STORED_ROWS_LOST"].includes(code);
+    place === "job" && !["OUTER_STATE", "STEP_UNUSED", "NOT_DETERMINISTIC"].includes(code);
 
   itEach(own, isBreadth)("%s is given for its cause, and not after the remedy", async (code, cause) => {
-    const { warnings = [], warningCodes } = await (await prepared(cause, runs[place])).start(cause.chain);
+    const { start } = await prepared(cause, runs[place]);
+    const { warnings = [], warningCodes } = await start(cause.chain, { failOnWarnings: false });
     expect(warningCodes, warnings.join("\n")).toContain(code);
     expect(warningCodes).toHaveLength(warnings.length);
-    if (cause.fixed !== undefined)
-      expect((await (await prepared(cause, runs[place])).start(cause.fixed)).warnings ?? []).toEqual([]);
+    if (cause.fixed === undefined) return expect(adviceCodes).toContain(code);
+    const again = await prepared(cause, runs[place]);
+    expect((await again.start(cause.fixed)).warnings ?? []).toEqual([]);
+    if (isDoubt(code)) expect(await again.rows(cause.fixed)).toEqual(sorted(remedied[code as never]));
   });
 
   itEach(own, isBreadth)(
-    "%s stops the publication only if it is a doubt that is not ignored",
+    "%s stops the publication only if it is a stop that is not ignored",
     async (code, cause) => {
       const { start, published } = await prepared(cause, runs[place]);
-      if (code in adviceCodes)
-        return expect((await start(cause.chain, { failOnWarnings: true })).warningCodes).toContain(code);
+      if (!isDoubt(code)) return expect((await start(cause.chain)).warningCodes).toContain(code);
       const before = published();
-      await expect(start(cause.chain, { failOnWarnings: true })).rejects.toMatchObject({
+      await expect(start(cause.chain)).rejects.toMatchObject({
         code: "DOUBTFUL_RESULT",
         message: expect.stringContaining(code),
       });
       expect(published()).toEqual(before);
-      const { warningCodes } = await start(cause.chain, { failOnWarnings: true, ignoreWarnings: [code] });
+      const { warningCodes } = await start(cause.chain, { ignoreWarnings: [code] });
       expect(warningCodes ?? []).not.toContain(code);
       expect(published()).not.toEqual(before);
     },
@@ -103,9 +110,19 @@ describe.each(["script", "job"] as const)("in a %s,", (place) => {
 });
 
 it("has a test for each code", () => {
-  const others = ["policy.test.ts", "../../packages/tables/test/table-update.test.ts"]
+  const others = [
+    "policy.test.ts",
+    "../postgres/values.test.ts",
+    "../../packages/tables/test/table-update.test.ts",
+  ]
     .map((name) => readFileSync(join(import.meta.dirname, name), "utf8"))
     .join("\n");
-  const all = Object.keys({ ...doubtCodes, ...adviceCodes });
+  const all = [...doubtCodes, ...adviceCodes];
   expect(all.filter((code) => !(code in causes) && !others.includes(code))).toEqual([]);
+});
+
+it("the manual lists each code under its kind", () => {
+  const page = readFileSync(join(import.meta.dirname, "../../docs/warnings.md"), "utf8");
+  const lists = page.split(/^## (?:Stops|Advice)$/m).slice(1);
+  expect(lists.map((text) => text.match(/(?<=^\| `)[A-Z_]+/gm))).toEqual([doubtCodes, adviceCodes]);
 });

@@ -211,7 +211,11 @@ describe.each([
     [
       "ARGUMENT_MISREAD",
       (all) =>
-        all.withFields({ twice: (row: Any) => { 2 * row.amount; } }),
+        all.withFields({
+          twice: (row: Any) => {
+            2 * row.amount;
+          },
+        }),
     ],
     ["BIGINT_AS_NUMBER", (all) => all.filter((row: Any) => row.id === 7n)],
     ["DATE_AS_TEXT", (all) => all.filter((row: Any) => row.day > new Date("2026-03-12"))],

@@ -1,4 +1,4 @@
-/** `--fail-on-warnings` and `--ignore-warning` in each place that starts a run, and the warnings that need such a place. */
+/** Stops and `--ignore-warning` in each place that starts a run, and the warnings that need such a place. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { from, getSchedule } from "fanfold";
@@ -15,6 +15,9 @@ import {
 } from "../harness/fanfold-process.js";
 import { itEach } from "../tags.js";
 
+const sales = 'from("in", csv({ fields: { shop: "string", amount: "int32" } }))';
+const lenient = "--no-fail-on-warnings";
+
 let cwd: string;
 const at = (name: string): string => join(cwd, name);
 const writeJob = (chain: string, top = ""): void =>
@@ -24,9 +27,9 @@ const run = (...args: string[]) => fanfold(["run", "job.mjs", "--out", "out", ..
 beforeEach(() => {
   cwd = tempFolder();
   mkdirSync(at("in"));
-  // Only a task finds the row of totals.
-  writeFileSync(at("in/1.csv"), "shop,amount\nnorth,10\nsouth,20\neast,15\nTotal,45\n");
-  writeJob('from("in").groupBy([], { all: sum("amount") })');
+  // Two rows do not prove a row of totals, and with these fields only a task finds it.
+  writeFileSync(at("in/1.csv"), "shop,amount\nnorth,10\nsouth,35\nTotal,45\n");
+  writeJob(`${sales}.groupBy([], { all: sum("amount") })`);
 });
 
 itEach(
@@ -40,19 +43,19 @@ itEach(
   const { args, env = {} } = engineOf();
   const start = (...more: string[]) =>
     fanfold(["run", "job.mjs", "--out", "out", ...more, ...args], { cwd, env });
-  const refused = await start("--fail-on-warnings");
+  const refused = await start();
   expect([refused.exitCode, existsSync(at("out"))]).toEqual([1, false]);
-  expect(refused.stderr).toMatch(/DOUBTFUL_RESULT: .*ROW_NOT_DATA.*Total/);
-  expect((await start()).stderr).toMatch(/warning: .*Total.* \[ROW_NOT_DATA\]$/m);
-  expect(JSON.parse((await start("--force", "--json")).stdout)).toMatchObject({
+  expect(refused.stderr).toMatch(/DOUBTFUL_RESULT: .*Total.*ROW_NOT_DATA/s);
+  expect(refused.stderr).not.toContain("warning: ");
+  expect((await start(lenient)).stderr).toMatch(/warning: .*Total.* \[ROW_NOT_DATA\]$/m);
+  expect(JSON.parse((await start("--force", "--json", lenient)).stdout)).toMatchObject({
     warnings: [expect.stringContaining("Total")],
     warningCodes: ["ROW_NOT_DATA"],
   });
   const ignored = await start(
     "--force",
-    "--fail-on-warnings",
     "--ignore-warning",
-    "TYPE_LOST",
+    "ENCODING_GUESSED",
     "--ignore-warning",
     "ROW_NOT_DATA",
   );
@@ -60,10 +63,10 @@ itEach(
 });
 
 it("takes both from the settings, which the command line overrides", async () => {
-  writeFileSync(at("fanfold.config.json"), '{ "failOnWarnings": true }');
-  expect((await run()).stderr).toContain("DOUBTFUL_RESULT");
-  expect((await run("--no-fail-on-warnings")).exitCode).toBe(0);
-  writeFileSync(at("fanfold.config.json"), '{ "failOnWarnings": true, "ignoreWarnings": ["ROW_NOT_DATA"] }');
+  writeFileSync(at("fanfold.config.json"), '{ "failOnWarnings": false }');
+  expect((await run("--fail-on-warnings")).stderr).toContain("DOUBTFUL_RESULT");
+  expect((await run()).exitCode).toBe(0);
+  writeFileSync(at("fanfold.config.json"), '{ "ignoreWarnings": ["ROW_NOT_DATA"] }');
   expect((await run("--force")).exitCode).toBe(0);
 });
 
@@ -78,20 +81,20 @@ it("refuses an unknown code, and suggests one", async () => {
 it("pays for no call if the plan has a warning", async () => {
   const steps = '.mapAsync("call", async (row) => (appendFileSync(CALLS, "x"), row))';
   const top = `import { appendFileSync } from "node:fs"; const CALLS = ${JSON.stringify(at("calls"))};`;
-  writeJob(`from("in").filter((row) => !(row.Amount < 0))${steps}`, top);
-  expect((await run("--fail-on-warnings")).stderr).toMatch(/DOUBTFUL_RESULT: .*FIELD_MISSING/);
+  writeJob(`${sales}.filter((row) => !(row.Amount < 0))${steps}`, top);
+  expect((await run()).stderr).toMatch(/DOUBTFUL_RESULT: .*FIELD_MISSING/s);
   expect(existsSync(at("calls"))).toBe(false);
-  await run();
-  expect(readFileSync(at("calls"), "utf8")).toBe("xxxx");
+  await run(lenient);
+  expect(readFileSync(at("calls"), "utf8")).toBe("xxx");
 });
 
 it("stops at the warning of a reused task", async () => {
   const incremental = ["--incremental", "--cache-dir", at("cache")];
-  expect((await run(...incremental)).exitCode).toBe(0);
+  expect((await run(...incremental, lenient)).exitCode).toBe(0);
   writeFileSync(at("in/2.csv"), "shop,amount\nwest,100\n");
-  expect((await run(...incremental, "--fail-on-warnings")).stderr).toMatch(/DOUBTFUL_RESULT: .*ROW_NOT_DATA/);
+  expect((await run(...incremental)).stderr).toMatch(/DOUBTFUL_RESULT: .*ROW_NOT_DATA/s);
   expect(outputLines(at("out/result"))).toEqual(['{"all":90}']);
-  expect((await run(...incremental)).stderr).toMatch(/(?=.*\[ROW_NOT_DATA\])(?=.*[12] reused)/s);
+  expect((await run(...incremental, lenient)).stderr).toMatch(/(?=.*\[ROW_NOT_DATA\])(?=.*[12] reused)/s);
 });
 
 it("on a cluster, stops a submitted job, its resume and a schedule, and names a variable that stays behind", {
@@ -103,12 +106,12 @@ it("on a cluster, stops a submitted job, its resume and a schedule, and names a 
   const command = (...args: string[]) => fanfold(args, { cwd, env });
   const submit = (...args: string[]) => command("submit", "job.mjs", "--out", "out", ...args);
 
-  expect((await submit("--fail-on-warnings")).stderr).toMatch(/DOUBTFUL_RESULT: .*ROW_NOT_DATA/);
+  expect((await submit()).stderr).toMatch(/DOUBTFUL_RESULT: .*ROW_NOT_DATA/s);
   const [{ id: jobId }] = JSON.parse((await command("jobs", "--json")).stdout);
   const resume = (...args: string[]) =>
     command("resume", jobId, ...args).then(() => command("status", jobId, "--follow"));
-  expect((await resume()).stderr).toMatch(/DOUBTFUL_RESULT: .*ROW_NOT_DATA/);
-  expect(await submit("--fail-on-warnings", "--force", "--cron", "0 0 1 1 *")).toMatchObject({ exitCode: 0 });
+  expect((await resume()).stderr).toMatch(/DOUBTFUL_RESULT: .*ROW_NOT_DATA/s);
+  expect(await submit("--force", "--cron", "0 0 1 1 *")).toMatchObject({ exitCode: 0 });
   expect(await command("schedules", "run", "job")).toMatchObject({ exitCode: 0 });
   const lastRun = async () => (await getSchedule("job", { coordinators: [url], token })).lastRun;
   await expect.poll(lastRun, { timeout: 120_000 }).toMatchObject({ state: "failed" });
@@ -117,10 +120,10 @@ it("on a cluster, stops a submitted job, its resume and a schedule, and names a 
   expect(outputLines(at("out/result"))).toEqual(['{"all":90}']);
 
   writeJob("from([1]).filter(() => process.env.DRY_RUN === undefined)");
-  const { stderr } = await submit("--force", "--fail-on-warnings");
+  const { stderr } = await submit("--force");
   expect(stderr).toMatch(/DRY_RUN.* \[VARIABLE_NOT_SENT\]$.*DOUBTFUL_RESULT: .*VARIABLE_UNSET/ms);
   expect(stderr).not.toContain(env.DRY_RUN);
-  const sent = await submit("--force", "--fail-on-warnings", "--secret", "DRY_RUN");
+  const sent = await submit("--force", "--secret", "DRY_RUN");
   expect([sent.exitCode, sent.stderr]).toEqual([0, expect.not.stringContaining("VARIABLE_")]);
 });
 
@@ -144,7 +147,7 @@ it("warns if a resume keeps the paid results of other code", { tags: "breadth" }
 it("gives advice on an output named like another format, and on a misspelled setting", async () => {
   writeJob("from([1])");
   const env = { FANFOLD_MEMROY: "1G" };
-  const args = ["run", "job.mjs", "--out", "a.parquet", "--fail-on-warnings"];
+  const args = ["run", "job.mjs", "--out", "a.parquet"];
   const { exitCode, stderr } = await fanfold(args, { cwd, env });
   expect(exitCode).toBe(0);
   expect(stderr).toMatch(/a\.parquet is a folder of JSON lines.* \[OUTPUT_FORM\]$/m);
@@ -157,9 +160,7 @@ it("says that a script is WAITING for a long Retry-After", async () => {
   const call = () => Promise.reject(Object.assign(new Error("HTTP 429"), { response }));
   const options = { signal: stop.signal, onWarning: (text: string) => stop.abort(new Error(text)) };
   const waiting = from([1]).mapAsync("call", call);
-  await expect(waiting.toArray({ ...options, failOnWarnings: true })).rejects.toThrow(
-    /^policy.test.ts:\d+: "call" waits for 30 minutes/,
-  );
+  await expect(waiting.toArray(options)).rejects.toThrow(/^policy.test.ts:\d+: "call" waits for 30 minutes/);
 });
 
 it("limits each code by itself, counts the rest, and takes the texts of earlier releases", () => {

@@ -8,7 +8,7 @@ import { Project, sharedCluster } from "../incremental/project.js";
 const imports = 'import { count, csv, definePipeline, from, jsonLines, repeat, sum } from "fanfold";';
 const inputs = {
   "in/trees.csv": "park,height,planted\nnorth,12,2020-04-01\nnorth,9,2021-04-01\n",
-  "in/notes.jsonl": '{"park":"north","note":"wet"}\n{"park":7,"note":"dry"}\n',
+  "in/notes.jsonl": '{"park":"7","note":"wet"}\n{"park":7,"note":"dry"}\n',
 };
 const trees = 'csv({ fields: { park: "string", height: "number", planted: "date" } })';
 
@@ -43,7 +43,7 @@ it("names the lines of a script", () => {
     chains.push(trees.limit(-1)); // here
     if (Error.stackTraceLimit !== 0) throw new Error("The limit has changed.");
     Error.stackTraceLimit = 10;
-    for (const chain of chains) await chain.toArray({ onWarning: console.log }).catch((error) => console.log(error.message));`;
+    for (const chain of chains) await chain.toArray({ onWarning: console.log }).catch((error) => console.log(error.message.split("\\n")[0]));`;
   const project = new Project({ ...inputs, "my script.mjs": code });
   mkdirSync(project.at("node_modules"));
   symlinkSync(fileURLToPath(new URL("../..", import.meta.url)), project.at("node_modules/fanfold"));
@@ -76,7 +76,11 @@ describe("a job", () => {
     const code = forms[form](steps, (name) => project.at(name));
     project.write({ "job.ts": code });
     const paths = { trees: project.at("in/trees.csv"), notes: project.at("in/notes.jsonl") };
-    return { project, code, run: () => project.run({ inputs: paths, params: { since: "2021-01-01" } }) };
+    return {
+      project,
+      code,
+      run: () => project.run({ inputs: paths, params: { since: "2021-01-01" }, failOnWarnings: false }),
+    };
   }
 
   describe.each(["chains", "definePipeline"] as const)("of %s", (form) => {

@@ -153,6 +153,7 @@ it("warns if the rows are chunks, but not if they are objects", async () => {
   for (const objectMode of [false, true]) {
     const warnings: string[] = [];
     await from(Readable.from([Buffer.from("a")], { objectMode })).toArray({
+      failOnWarnings: false,
       onWarning: (text) => warnings.push(text),
     });
     expect(warnings).toEqual(objectMode ? [] : [expect.stringContaining("chunks")]);

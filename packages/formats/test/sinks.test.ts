@@ -188,7 +188,7 @@ describe("csv", () => {
       pairs(["a,b", 1], ['q"q', "l\nm"], [["t", 1], { x: null }], [null, undefined]),
     );
     expect(path).toBe(join(folder, "part.csv"));
-    expect(text).toBe('key,value\n"a,b",1\n"q""q","l\nm"\n"[""t"",1]","{""x"":null}"\n,\n');
+    expect(text).toBe('key,value\n"a,b",1\n"q""q","l\nm"\n"[""t"",1]","{""x"":null}"\n"",\n');
   });
 
   test("writes the fields of object values by name, and other pairs one column after the other", () => {

@@ -434,9 +434,10 @@ export {
   withHiddenFields,
 } from "./transactional-sink.js";
 export { serveStoredBundles } from "./upgrade-bundles.js";
+export { formerDoubts } from "./upgrade-codes.js";
 export { hasPlainDays, needsPlainDays, setPlainDays } from "./upgrade-days.js";
 export { skippedFor } from "./upgrade-sinks.js";
-export { formerDoubts, type StoredWarning, warningOf } from "./upgrade-warnings.js";
+export { type StoredWarning, warningOf } from "./upgrade-warnings.js";
 export * from "./values/exports.js";
 export { adviceCodes, doubtCodes, type WarningCode } from "./warning-codes.js";
 export {

@@ -3,7 +3,7 @@
 import { type ErrorReport, FanfoldError } from "./errors/fanfold-error.js";
 import { nearestName, shownOption } from "./errors/option-names.js";
 import { withFlags } from "./errors/with-flags.js";
-import { retiredAdvice, retiredDoubts } from "./upgrade-warnings.js";
+import { retiredAdvice, retiredDoubts } from "./upgrade-codes.js";
 import { adviceCodes, doubtCodes, type WarningCode } from "./warning-codes.js";
 import type { Warning } from "./warning-list.js";
 
@@ -24,7 +24,7 @@ export function isIgnored(code: string, { ignoreWarnings }: WarningOptions): boo
 
 /** A code of a later release counts as a doubt. */
 export function isDoubt(code: string): boolean {
-  return !Object.hasOwn(adviceCodes, code) && !retiredAdvice.includes(code);
+  return ![...adviceCodes, ...retiredAdvice].some((each) => each === code);
 }
 
 /** Returns the error with which these warnings stop a run, if they do. */
@@ -54,7 +54,7 @@ export function checkWarnings(warnings: readonly Warning[], options: WarningOpti
 export function checkedCodes(given: unknown): readonly WarningCode[] {
   if (!Array.isArray(given))
     throw new FanfoldError("USAGE", `ignoreWarnings must be a list of codes, not ${shownOption(given)}.`);
-  const all = Object.keys({ ...doubtCodes, ...adviceCodes });
+  const all = [...doubtCodes, ...adviceCodes];
   for (const code of given) {
     if ([...all, ...retiredDoubts, ...retiredAdvice].includes(code)) continue;
     const meant =

@@ -109,6 +109,22 @@ describe("a job that must fail on warnings", () => {
     );
   });
 
+  it("goes on at a code that has become advice, unless an earlier release has submitted it", () => {
+    const stateOf = (release: number) =>
+      theJob(
+        after(
+          planned({ ...spec(2, 0, { options: strict.options }), release }, 2, 0),
+          finished(0, 0, { result: { warnings } }),
+        ),
+      ).state;
+    expect([stateOf(14), stateOf(15)]).toEqual(["failed", "running"]);
+  });
+
+  it("goes on if it was submitted without the option, as earlier releases did", () => {
+    const result = { warnings: [{ code: "FIELD_MISSING", text: "none" }] };
+    expect(theJob(after(planned(spec(2, 0), 2, 0), finished(0, 0, { result }))).state).toBe("running");
+  });
+
   it("goes on once its commit is decided", () => {
     const table = after(planned(strict, 0, 0), ...decision(), {
       type: "participantCommitted",

@@ -25,7 +25,10 @@ async function surveyed(extension: string, ...contents: readonly string[]) {
   return { ...survey, fields, rows: result as Record<string, unknown>[] };
 }
 
-function isSame(value: unknown, { text, meant }: Cell): boolean {
+function isSame(value: unknown, cell: Cell): boolean {
+  const { text, meant } = cell;
+  // A fraction in JSON is the nearest double, as for JSON.parse().
+  if ("isBare" in cell && text.includes(".")) return value === Number(text);
   if (value === undefined) return text === "";
   if (value instanceof Date && typeof meant === "bigint")
     return value.toTemporalInstant().epochNanoseconds === meant * 1000n;

@@ -111,7 +111,8 @@ function ofValues(shuffle: Shuffle): Aggregation {
       if (begun?.kind === "count") return { target: new Counted(buffer) };
       if (begun?.field !== undefined) return { target: fieldTarget(begun.field, buffer, observer, shuffle) };
       const [kind, step] = [kindOf(combine), shuffle.checks?.step];
-      if (fold === undefined || step === undefined || kind === "count") return { target: buffer };
+      if (fold === undefined || step === undefined || kind === "count" || shuffle.checks?.elsewhere)
+        return { target: buffer };
       const about = { step, field: `${aggregatorName(kind!)}()` };
       return {
         target: buffer,

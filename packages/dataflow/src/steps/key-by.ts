@@ -1,5 +1,5 @@
 import { type AnyJob, keyBy as keyByFields, pick } from "@fanfold/job";
-import { columnsOfStep, kindOf, type Schema, type StepOf } from "@fanfold/planner";
+import { columnsOfStep, elsewhereOf, kindOf, type Schema, type StepOf } from "@fanfold/planner";
 import { FieldCheck } from "../checks/field-check.js";
 import { type OperatorKind, type Place, pairsTo } from "../codegen/operator.js";
 import { RowCode } from "../codegen/row-code.js";
@@ -15,7 +15,9 @@ export const keyBy: OperatorKind<StepOf<"keyBy">> = {
     const probes = needsCheck(step, at.pipeline.steps[step.of]!.schema)
       ? [{ field: value as string, isError: false }]
       : [];
-    const check = new FieldCheck(at.task.observer, "keyBy()", probes);
+    const check = new FieldCheck(at.task.observer, "keyBy()", probes, (field) =>
+      elsewhereOf(at.pipeline, step.of, field),
+    );
     const push = (row: unknown): void => {
       if (check.isOpen) check.see(row);
       run(row, take);
