@@ -147,7 +147,7 @@ it("declares nested JSON, and says which fields are rare", async () => {
     '  sizes: list("int32[]"),',
     '  tags: "string?[]",',
     "})),",
-    expect.stringMatching(/^payload: "json", \/\/ CHECK/),
+    expect.stringMatching(/^payload: "json", \/\/ its values have different types/),
   ]);
   expect(rows[1]).toEqual({ ...event(1), items: [{ sizes: [[1]], tags: ["a", undefined] }] });
 });

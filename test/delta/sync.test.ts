@@ -307,7 +307,7 @@ describe.skipIf(!hasPython(["deltalake", "pyarrow"], "update and sync of Delta t
 
     it.each([
       ['sync: "id"', "all earlier files of newFiles()"],
-      ['update: "id", commitEvery: 5', "only for postgresSink()"],
+      ['update: "id", commitEvery: 5', '"commitEvery" is not an option'],
       ['sync: "id", within: "page"', 'within has "page", which is not in fields'],
       ['sync: "id", update: "id"', "cannot be used together"],
     ])("refuses %s before the first task", (options, text) =>

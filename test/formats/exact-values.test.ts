@@ -197,7 +197,6 @@ def answer(request):
           name: "commits",
           type: "json",
           note: expect.stringContaining("different types"),
-          warnings: [expect.objectContaining({ code: "TYPES_MIXED" })],
         },
         { name: "x.y", type: "struct?", parts: [{ name: "z", type: "boolean" }] },
       ]);

@@ -51,6 +51,7 @@ describe("a last row", () => {
     `${shops},7,31\n`,
     `${shops}Total Recall,7,31\n`,
     `${shops}north,15,45.75\n`,
+    "brand,opened,pumps\nAral,2019-06-15,4\nEsso,2021-07-15,5\nTotal,2020-08-15,12\n",
     "id,amount\n1,10\n2,20\n3,30\n4,60\n",
     "day,n\n2026-01-01,10\n2026-01-02,20\n2026-01-03,30\n2026-01-04,60\n",
     "sex,n\nmen,4\nwomen,5\nTotal,9\nmen,6\nwomen,7\nTotal,13\n",

@@ -166,9 +166,10 @@ describe("a function that reads by itself", () => {
 
   itEach(accesses, isBreadth)("is not cached: %s, %s", async (reason, top) => {
     const project = projectOf('words.map((word) => ({ word, f: f() })).groupBy("word", { n: count() })', top);
-    await project.run();
+    const options = { ignoreWarnings: ["NOT_DETERMINISTIC"] } as const;
+    await project.run(options);
     const words = { [reason.includes(",") ? reason : `${reason}, in job.ts:4`]: 3 };
-    expect((await project.run()).tasks).toEqual({ words, "by word": { reused: 2 } });
+    expect((await project.run(options)).tasks).toEqual({ words, "by word": { reused: 2 } });
   });
 
   it.each([

@@ -106,15 +106,15 @@ it.each([
   ["export default from([1].values());", 2, "defineSource()"],
   [
     "const least = Number(process.argv[2]); export default rows.filter((row) => row.amount > least);",
-    0,
+    1,
     "in params",
   ],
   [
     "const seen = new Set(); export default rows.filter((row) => !seen.has(row.shop) && seen.add(row.shop));",
-    0,
+    1,
     "distinctOn()",
   ],
-  ["export default () => { let n = 0; return rows.map(() => n++); };", 0, "context.counters"],
+  ["export default () => { let n = 0; return rows.map(() => n++); };", 1, "context.counters"],
 ])("says what to write in place of: %s", async (text, exitCode, advice) => {
   define(`const rows = from("data/sales.csv");\n${text}`);
   expect(await run("run job.mjs --out out")).toMatchObject({

@@ -9,6 +9,8 @@ import { expectFailure, Project, warningsOf } from "./project.js";
 const reader = 'jsonLines({ fields: { seen: "timestamp_ns", fee: "decimal(6,2)" } })';
 const rows = [{ seen: "2025-07-04T08:30:00.123456789Z", fee: "1.50" }];
 const untyped = "rows.map((row) => structuredClone(row))";
+/** `untyped` stands for an earlier release, which lost these types. */
+const losing = { ignoreWarnings: ["TYPE_LOST"] } as const;
 const pattern = (text: string): string => `{ dateFormat: "${text}" }`;
 
 describe("an update", () => {
@@ -30,7 +32,7 @@ describe("an update", () => {
             .map(([name, plans]) => `${name}: ${plans[night]}`)
             .join(),
         )
-        .runOn(rows);
+        .runOn(rows, losing);
     await run(0);
     const before = Object.keys(outputs).map((name) => project.lines(name));
     expect(
@@ -64,7 +66,7 @@ describe("an update", () => {
           "jsonLines()",
           `a: rows.write(csv(${a})), b: rows.write(csv(${b})), c: rows.write(inFolders(["x"], csv({ compression: "gzip" })))`,
         )
-        .runOn([{ x: 1, y: 2 }]);
+        .runOn([{ x: 1, y: 2 }], { failOnWarnings: false });
     await run("", "");
     const warnings = warningsOf(await run('{ delimiter: "|" }', '{ columns: ["y", "x"] }'));
     expect(warnings.match(/\w+(?=" has the header "x,y")|"c"/g)?.sort()).toEqual(["a", "b"]);
@@ -78,7 +80,7 @@ describe("an update", () => {
           reader,
           ["csv", "parquet"].map((kind) => `${kind}: ${source}.write(inFolders(["seen"], ${kind}()))`).join(),
         )
-        .runOn(rows, { mode: "replace-partitions" });
+        .runOn(rows, { ...losing, mode: "replace-partitions" });
     for (const kind of ["csv", "parquet"])
       expect(readdirSync(join(project.out, kind))).toEqual(["seen=1751617800123456789"]);
   });
@@ -90,7 +92,7 @@ describe("an update", () => {
       const run = (source: string) =>
         project
           .define(reader, `parquet: ${source}.write(parquet()), arrow: ${source}.write(arrow())`)
-          .runOn(rows);
+          .runOn(rows, losing);
       await run(untyped);
       await run("rows");
       const types = `import pyarrow.dataset as ds

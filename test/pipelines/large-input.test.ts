@@ -66,9 +66,7 @@ it.each(["disk", "store"])("small results keep two files per slot in a %s", asyn
   ]);
   const counts = await from(`${out}/counts`).toArray();
   expect(counts).toHaveLength(shops.length);
-  expect(counts).toEqual(
-    expect.arrayContaining(shops.map((row) => ({ ...row, n: BigInt(countOf(row.shop)) }))),
-  );
+  expect(counts).toEqual(expect.arrayContaining(shops.map((row) => ({ ...row, n: countOf(row.shop) }))));
   const rare = events.filter(({ id }) => id % 100 === 0).map(({ id, shop }) => ({ id, shop }));
   expect(await from(`${out}/rare`).toArray()).toEqual(rare.sort((a, b) => b.id - a.id));
 });

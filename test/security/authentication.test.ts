@@ -193,6 +193,9 @@ function oneSlot(url: string, dir: string): string[] {
 }
 
 describe("a job's code on a worker", () => {
+  // It reads the arguments of its executor on purpose.
+  const nosy = [join(jobs, "nosy.ts"), "--ignore-warning", "OUTER_STATE"];
+
   it("sees neither the token nor the worker's variables, and has a folder of its own", async () => {
     const dir = tempFolder();
     const { url } = await startCoordinator(join(dir, "c"));
@@ -205,7 +208,7 @@ describe("a job's code on a worker", () => {
     );
     await worker.printed(/worker is up/);
     writeFileSync(join(dir, "in.txt"), "env\ntemp\n");
-    const submit = ["submit", join(jobs, "nosy.ts"), join(dir, "in.txt"), "--coordinators", url];
+    const submit = ["submit", ...nosy, join(dir, "in.txt"), "--coordinators", url];
     const done = await fanfold([...submit, "--out", join(dir, "out")]);
     expect(done.exitCode, done.stderr).toBe(0);
     const seen = new Map(
@@ -231,7 +234,7 @@ describe("a job's code on a worker", () => {
     const worker = new FanfoldProcess([...oneSlot(url, dir), "--executor-memory", "256M"]);
     await worker.printed(/worker is up/);
     writeFileSync(join(dir, "in.txt"), "temp\n");
-    const submit = ["submit", join(jobs, "nosy.ts"), "--coordinators", url, "--max-attempts", "1"];
+    const submit = ["submit", ...nosy, "--coordinators", url, "--max-attempts", "1"];
     for (const [what, why] of [
       ["buffers", /EXECUTOR_EXITED: [\s\S]*MiB of memory, more than its limit of 256 MiB/],
       ["heap", /EXECUTOR_EXITED: [\s\S]*(more than its limit of 256 MiB|FATAL ERROR: .*heap out of memory)/],

@@ -30,7 +30,9 @@ async function takesPath(run: Run): Promise<boolean> {
   onTestFinished(() => watchPaths(undefined));
   for (const rows of tables()) {
     const wanted = (await rows.toArray()).map(run);
-    expect(await rows.map(run).toArray()).toEqual(wanted);
+    expect(
+      await rows.map(run).toArray({ ignoreWarnings: ["DATE_AS_TEXT", "OBJECTS_COMPARED", "TYPES_MIXED"] }),
+    ).toEqual(wanted);
   }
   return taken.has("compared-times");
 }

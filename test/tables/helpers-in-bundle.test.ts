@@ -50,7 +50,7 @@ it("sees through helpers that have state, are passed by name, or are named like 
   expect(textOf("dated")).toBe('{"id":1,"legs":[{"on":"2024-05-06"}]}\n');
 });
 
-it("warns if the sample of a plain job changes the state of its map", async () => {
+it("stops if the sample of a plain job changes the state of its map", async () => {
   const folder = mkdtempSync(join(tmpdir(), "fanfold-helpers-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, "job.mjs");
@@ -60,8 +60,7 @@ it("warns if the sample of a plain job changes the state of its map", async () =
     let number = 0;
     export default defineJob({ name: "n", input: range(3), map: (_, emit) => emit(number++, 1), reduce: count(), partitioner: rangePartitioner() });`,
   );
-  const run = await runJob(file, { out: join(folder, "out"), workers: 1 });
-  expect((await run.result()).warnings).toEqual([expect.stringContaining("more than once")]);
+  await expect(runJob(file, { out: join(folder, "out"), workers: 1 })).rejects.toThrow("more than once");
 });
 
 const met = new Set<number>();

@@ -26,7 +26,7 @@ async function run(plan: string, options = {}) {
     export default definePipeline({ name: "seats", inputs: { seats: jsonLines() }, plan({ seats }, { params }) { ${plan} } });`,
   );
   const { warnings = [] } = await (
-    await runJob(file, { inputs: input, out, workers: 1, ...options })
+    await runJob(file, { inputs: input, out, workers: 1, failOnWarnings: false, ...options })
   ).result();
   const parts = readdirSync(join(out, "n")).filter((name) => name.startsWith("part-"));
   return { n: Number(parts.map((name) => readFileSync(join(out, "n", name), "utf8")).join("")), warnings };

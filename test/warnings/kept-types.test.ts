@@ -26,7 +26,7 @@ function sales(price: unknown = "decimal(8,2)"): Any {
 
 async function saved(chain: Any, writer: object = parquet()) {
   const path = join(tempFolder(), "out.parquet");
-  const { warnings } = await chain.save(path, writer, { onWarning() {} });
+  const { warnings } = await chain.save(path, writer, { failOnWarnings: false, onWarning() {} });
   const duckdb = await (
     await DuckDBInstance.create(":memory:", { autoinstall_known_extensions: "false" })
   ).connect();

@@ -59,6 +59,15 @@ describe.each<[string, () => Promise<Any>]>([
     [
       '"price"',
       (rows) =>
+        rows.total(
+          "all",
+          sum((row: Any) => row.price),
+        ),
+    ],
+    ['"price"', (rows) => rows.groupBy("town", { best: fanfold.maxBy((row: Any) => row.price) })],
+    [
+      '"price"',
+      (rows) =>
         rows.mapBatches("ask", async (batch: Any) => batch.map((row: Any) => row.price > 5), { size: 9 }),
     ],
     ['"amout"', (rows) => rows.filter((row: Any) => "amout" in row)],

@@ -98,7 +98,7 @@ describe.each(Object.entries(tools))("after %s", (tool, compile) => {
     const code = compile(`globalThis.steps = (rows) => rows${steps};`).replace(/export ?\{\};?/, "");
     onTestFinished(() => void Reflect.deleteProperty(globalThis, "steps"));
     const chain = new Function(`${code};\nreturn globalThis.steps;`)()(
-      fanfold.from(await table(), fanfold.parquet({ fields })),
+      fanfold.from(await table(), fanfold.guess({ fields })),
     );
     return (await chain.save(join(tempFolder(), "out.jsonl"), { failOnWarnings: false, onWarning() {} }))
       .warningCodes;
@@ -106,8 +106,8 @@ describe.each(Object.entries(tools))("after %s", (tool, compile) => {
 
   async function codesInJob(steps: string, top = ""): Promise<readonly string[]> {
     const dir = tempFolder();
-    const source = `import { from, parquet } from "fanfold"; ${top}
-      export default from(${JSON.stringify(await table())}, parquet({ fields: ${JSON.stringify(fields)} }))${steps};`;
+    const source = `import { from, guess } from "fanfold"; ${top}
+      export default from(${JSON.stringify(await table())}, guess({ fields: ${JSON.stringify(fields)} }))${steps};`;
     writeFileSync(join(dir, "job.mjs"), compile(source));
     const run = await fanfold.runJob(join(dir, "job.mjs"), {
       cluster,
@@ -167,7 +167,7 @@ it("follows the types through a sum and an async step", async () => {
   const codesOf = async (rows: fanfold.Rows<unknown>) =>
     (await rows.save(join(tempFolder(), "out.jsonl"), { failOnWarnings: false, onWarning() {} }))
       .warningCodes;
-  const rows = fanfold.from(await table(), fanfold.parquet({ fields }));
+  const rows = fanfold.from(await table(), fanfold.guess({ fields }));
   const sums = rows.groupBy("Age", {
     sold: fanfold.sum("sold"),
     years: fanfold.sum("year"),

@@ -1,6 +1,6 @@
 /** Finds out whether any row has a field. A filter or a limit may have dropped those that do, so the search goes back to where the rows began. */
 
-import { type InputSpec, isMissing } from "@fanfold/job";
+import { aggregatorOfField, type InputSpec, isMissing } from "@fanfold/job";
 import { innerField, pathOf } from "./effects/field-uses.js";
 import type { PipelineSteps, Step } from "./pipeline-steps.js";
 import { kindOf } from "./steps/known-steps.js";
@@ -68,7 +68,9 @@ export function absenceOf(
     else if (!isAbsentFrom(array, pathOf(field), names)) return undefined;
   }
   // If the rows are known to lack the outer field, its own read is judged.
-  return isUneven || pathOf(wanted).length === 1 ? { origins, names: [...names], isUneven } : undefined;
+  return isUneven || pathOf(wanted).length === 1
+    ? { origins, names: [...names].filter((name) => !aggregatorOfField(name)), isUneven }
+    : undefined;
 }
 
 /** Whether the program lists all fields of a step's rows, so that no other data could add this one. */

@@ -1,9 +1,11 @@
 /** Judges a function's reads of fields that no row has. Such a read stops the run, unless the function allows for it. */
+
 import { aggregatorOfField, fieldAdvice, nearestField, partsWithin, type WarningCode } from "@fanfold/job";
 import { type FieldUse, type FieldUses, pathOf } from "./effects/field-uses.js";
 import type { Step } from "./pipeline-steps.js";
 import { shown } from "./schema.js";
 import { kindOf } from "./steps/known-steps.js";
+import { hoistedIn } from "./traced-rows.js";
 import { type UserFunction, unwrapped } from "./user-function.js";
 
 /** `unknown`: the value goes to code that may have a default for it. */
@@ -25,8 +27,8 @@ export function needOf(field: string, { uses }: FieldUses, isPredicate = false):
 
 /** Returns the name of the aggregator whose function this is. In a script, that is in a step of its own. */
 function aggregatorOf(step: Step, f: UserFunction): string | undefined {
-  if (step.type === "withFields")
-    return aggregatorOfField(step.fields[step.runs.findIndex((run) => unwrapped(run).includes(f))] ?? "");
+  const [field] = Object.entries(hoistedIn(step) ?? {}).find(([, run]) => unwrapped(run).includes(f)) ?? [];
+  if (field !== undefined) return aggregatorOfField(field);
   const parts = (kindOf(step).aggregators?.(step) ?? []).flatMap((by) => partsWithin(by));
   return parts.find(({ of }) => of === f)?.by.kind;
 }

@@ -2,8 +2,10 @@
  * Adds to a message about a step the line that added the step. A message needs no code for that if it is given while the step
  * is added (`StepList`), or if it begins with the step, as `"by shop"`, `The step "by shop"` or `rename()` do.
  */
+
 import { atSite, type CallSite, type Warning } from "@fanfold/job";
 import { nameOf, type PipelineSteps, type Step } from "./pipeline-steps.js";
+import { hoistedIn } from "./traced-rows.js";
 
 type Steps = Pick<PipelineSteps, "steps" | "sites">;
 
@@ -17,7 +19,7 @@ function stepsOfType(steps: Steps["steps"], type: string): readonly number[] {
 
 /** Returns the words with which a message about a step begins. The functions of aggregators may be in a step of their own. */
 export function subjectOf(step: Step): string {
-  if (step.type === "withFields" && step.hoistedFor !== undefined) return "A function";
+  if (hoistedIn(step) !== undefined) return "A function";
   return "name" in step ? `The step "${String(step.name).replace(/#\d+/g, "")}"` : `${step.type}()`;
 }
 
@@ -25,7 +27,7 @@ export function subjectOf(step: Step): string {
 export function aboutStep({ steps, sites }: Steps, id: number, text: string): string {
   const step = steps[id]!;
   if (sites?.[id]?.line !== undefined) return atSite(sites[id], `${subjectOf(step)} ${text}`);
-  const isHoisted = step.type === "withFields" && step.hoistedFor !== undefined;
+  const isHoisted = hoistedIn(step) !== undefined;
   if (isHoisted || "name" in step) return `${subjectOf(isHoisted ? steps[id + 1]! : step)} ${text}`;
   const same = stepsOfType(steps, step.type);
   return `${subjectOf(step)} ${same.length > 1 && same.includes(id) ? `number ${same.indexOf(id) + 1} ` : ""}${text}`;

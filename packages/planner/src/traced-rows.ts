@@ -37,16 +37,28 @@ const takingRows: readonly Step["type"][] = [
   "sortBy",
 ];
 
+/** The functions of aggregators that a `map` of the builder calls, by the fields that get their results. */
+export const hoistingMaps: WeakMap<UserFunction, Readonly<Record<string, UserFunction>>> = new WeakMap();
+
+/** Returns the functions that a step calls for the aggregators of the next one, by their fields. */
+export function hoistedIn(step: Step): Readonly<Record<string, UserFunction>> | undefined {
+  if (step.type === "map") return hoistingMaps.get(step.run);
+  if (step.type !== "withFields" || step.hoistedFor === undefined) return undefined;
+  return Object.fromEntries(step.fields.map((field, n) => [field, step.runs[n]!]));
+}
+
 /** Returns the functions whose first argument is a row of the step's input. */
 export function rowFunctionsOf(step: Step): readonly UserFunction[] {
   if (step.type === "mapAsync") return step.policy.size === undefined ? [step.run] : [];
+  const hoisted = hoistedIn(step);
+  if (hoisted !== undefined) return Object.values(hoisted).flatMap(unwrapped);
   const aggregators =
     step.type === "groupBy" ? step.aggregators : step.type === "total" ? [step.by] : undefined;
   if (aggregators === undefined)
     return takingRows.includes(step.type) ? functionsOf(step).flatMap(unwrapped) : [];
   return aggregators
     .flatMap((by) => partsWithin(by))
-    .flatMap(({ of, by }) => [of ?? by.rank].filter((f) => typeof f === "function"));
+    .flatMap(({ field, of, by }) => [field ?? of ?? by.rank].filter((f) => typeof f === "function"));
 }
 
 export function tracedRows(pipeline: PipelineSteps): readonly TracedRows[] {
@@ -64,6 +76,7 @@ const unknown: TracedRows = { types: new Map(), names: undefined, mayHaveLateFie
 
 function rowsOf(step: Step, given: readonly TracedRows[], pipeline: PipelineSteps): TracedRows {
   const [kind, { steps, sources, code }] = [kindOf(step), pipeline];
+  if (step.type === "map" && hoistingMaps.has(step.run)) return unknown;
   const isKnown = given.some(({ types, names }) => types.size > 0 || names !== undefined);
   const uses = isKnown ? rowFunctionsOf(step).map((f) => code.checked(f).usesOf(f)) : [];
   const changed = given.map((rows) => uses.reduce((before, each) => after(before, each?.row), rows));

@@ -227,12 +227,14 @@ class Search {
   #searchCondition(step: Extract<Step, { type: "joinOn" }>, id: number): void {
     const uses = this.#pipeline.code.checked(step.where!).usesOf(step.where!, "pair");
     if (uses === undefined) return;
-    const [left, right] = [this.traced[step.of]!, this.traced[step.other]!];
-    const { fields = [], names: prefixed = [] } = step.prefixed ?? {};
-    const given = (name: string): string => rightField(fields[prefixed.indexOf(name)] ?? name);
+    // The condition sees the fields of the right side without their prefix.
+    const other = step.prefixed
+      ? kindOf(this.#pipeline.steps[step.other]!).inputs(this.#pipeline.steps[step.other]!)[0]!
+      : step.other;
+    const [left, right] = [this.traced[step.of]!, this.traced[other]!];
     const types = new Map([
       ...left.types,
-      ...[...right.types].map(([name, type]) => [given(name), type] as const),
+      ...[...right.types].map(([name, type]) => [rightField(name), type] as const),
     ]);
     this.#add(
       valueTraps(uses, { ...left, types }, () => undefined),
@@ -241,10 +243,9 @@ class Search {
     for (const field of uses.row.isComplete ? uses.reads : []) {
       const isRight = field.startsWith(rightField(""));
       const name = isRight ? field.slice(rightField("").length) : field;
-      const own = isRight ? (prefixed[fields.indexOf(name)] ?? name) : name;
       const absence = isBuiltIn(name)
         ? undefined
-        : absenceOf(this.#pipeline, this.traced, isRight ? step.other : step.of, own);
+        : absenceOf(this.#pipeline, this.traced, isRight ? other : step.of, name);
       if (absence === undefined || absence.origins.length > 0) continue;
       const isUsed = !absence.isUneven || uses.certain.has(field);
       const need = isUsed ? needOf(field, uses, absence.isUneven) : "allowed";

@@ -214,7 +214,7 @@ export function valueTraps(
     const { field, operation, operand } = use;
     const fields = [field, typeof operand === "object" ? operand.field : []].flat();
     const all = uses.filter((each) => fields.includes(each.field));
-    if (operation === "null") return nullTrap(field, types.get(field), all);
+    if (operation === "null") return nullTrap(field, types.get(field), all, recall);
     if (operand === undefined || !/^(?:===?|[<+/])$/.test(operation)) return [];
     // A function that asks for the type handles several.
     if (all.some((each) => /^(?:typeof|instanceof)$/.test(each.operation))) return [];
@@ -281,13 +281,27 @@ function nullTrap(
   field: string,
   type: TracedType | undefined,
   all: readonly FieldUse[],
+  recall: Recall,
 ): readonly ValueTrap[] {
   // Each comparison with null counts as a test too.
   const hasOtherTest = all.filter(isTest).length > all.filter(({ operation }) => operation === "null").length;
   if (hasOtherTest || type?.origin === undefined || (type.origin.guess && type.origin.reader === "jsonLines"))
     return [];
   const text = `compares ${shownField(field)} with null, but its missing values are undefined. Use == null or != null, which know both.`;
-  return [ifUndefined(field, { code: "TYPES_MIXED", text })];
+  const [f, { fields, open }] = [recall(), ifUndefined(field, { code: "TYPES_MIXED", text })];
+  // The rest of the function may treat a missing value rightly all the same.
+  const judge = (values: readonly unknown[], row: unknown): Verdict => {
+    const warning = open()(values, row);
+    try {
+      return warning &&
+        (!f || String(resultsOf(f, row, field, null)) !== String(resultsOf(f, row, field, undefined)))
+        ? warning
+        : undefined;
+    } catch {
+      return undefined;
+    }
+  };
+  return [{ fields, open: () => judge }];
 }
 
 /** Watches the arithmetic of a function whose results are added up. */
@@ -325,12 +339,7 @@ function recallTrap(site: Site, kinds: readonly Kind[], recall: Recall): readonl
   const judge = ([value]: readonly unknown[], row: unknown): Verdict => {
     const kind = kindOfValue(value);
     if (kind === undefined) return undefined;
-    const resultsWith = (given: unknown): readonly unknown[] => {
-      const result = f({ ...(row as object), [use.field]: given });
-      // A copy of the field shows nothing.
-      const parts = typeof result === "object" ? Object.values(result ?? {}) : [result];
-      return parts.map((part) => (typeof part === "object" || Object.is(part, given) ? undefined : part));
-    };
+    const resultsWith = (given: unknown): readonly unknown[] => resultsOf(f, row, use.field, given);
     try {
       // Against a value of another type, a comparison gives what it gives for NaN.
       const [blank, own] = [resultsWith(Number.NaN), resultsWith(value)];
@@ -346,6 +355,18 @@ function recallTrap(site: Site, kinds: readonly Kind[], recall: Recall): readonl
     }
   };
   return [{ fields: [use.field], open: () => judge }];
+}
+
+/** Returns the scalars that a function gives if a field has this value. A copy of the field shows nothing, and is left out. */
+function resultsOf(
+  f: (row: unknown) => unknown,
+  row: unknown,
+  field: string,
+  given: unknown,
+): readonly unknown[] {
+  const result = f({ ...(row as object), [field]: given });
+  const parts = typeof result === "object" ? Object.values(result ?? {}) : [result];
+  return parts.map((part) => (typeof part === "object" || Object.is(part, given) ? undefined : part));
 }
 
 function twinsOf(value: unknown, kind: Kind): readonly (readonly [Kind, unknown])[] {

@@ -1,7 +1,15 @@
 /** The keys under which earlier releases stored the results of calls. Never change these hashes: users would pay for the calls again. */
-import { hasMoreThanFields, isInstanceCopy } from "@fanfold/job";
+import {
+  gettersOfClass,
+  hasMoreThanFields,
+  hasToJson,
+  hiddenStateOf,
+  isInstanceCopy,
+  isPromiseObject,
+  savedForm,
+} from "@fanfold/job";
 import { fieldsReadBy, type StepOf } from "@fanfold/planner";
-import { decodeValue, encodeForHash, valueDate, valueFineTime } from "@fanfold/records";
+import { decodeValue, encodeForHash, valueDate, valueFineTime, valueInstance } from "@fanfold/records";
 import { type CodeDigest, digestOf, digestOfKey } from "./call-keys.js";
 import type { Entry } from "./journal-format.js";
 import type { KeyedResults } from "./keyed-results.js";
@@ -12,30 +20,34 @@ export function sourceDigestsOf({ current, ofText }: CodeDigest): readonly strin
 }
 
 /**
- * Returns the key of a model whose `toJSON()` changes none of the fields that the function reads. That is the key of its own fields,
- * as in 0.10.0 and before.
+ * Returns the key of a class instance as 0.10.0 computed it: that of its own fields, or if the function may get more, also of its
+ * getters and its `toJSON()`. Returns undefined if one of those is no plain data.
  */
-export function keyOfModel(
-  { run, policy }: StepOf<"mapAsync">,
-  row: unknown,
-  bytes: Uint8Array,
-): string | undefined {
-  const isModel =
-    policy.version !== undefined &&
-    policy.size === undefined &&
-    hasMoreThanFields(row) &&
-    !isInstanceCopy(row);
-  const read = isModel ? fieldsReadBy(run) : undefined;
-  if (read === undefined) return undefined;
-  const [own, plain] = [{ ...(row as object) }, { ...(decodeValue(bytes) as object) }];
-  const bytesOf = (fields: object): Buffer =>
-    Buffer.from(encodeForHash([...read].map((name) => Reflect.get(fields, name))));
+export function keyOfModel({ run, policy }: StepOf<"mapAsync">, row: unknown): string | undefined {
+  if (policy.version === undefined || !hasMoreThanFields(row) || isInstanceCopy(row)) return undefined;
+  const model = row as Record<string, unknown>;
+  const [own, read] = [{ ...model }, policy.size === undefined ? fieldsReadBy(run) : undefined];
+  const getters = gettersOfClass(Object.getPrototypeOf(model)).filter((name) => !Object.hasOwn(own, name));
   try {
-    return bytesOf(own).equals(bytesOf(plain)) ? digestOf(encodeForHash(own)) : undefined;
+    const json = hasToJson(model) ? Object.entries(model.toJSON() as object) : undefined;
+    const saved = json?.map(([name, value]) => (value === own[name] ? [name] : [name, savedForm(value)]));
+    const needsMore = read
+      ? [...getters, "toJSON"].some((name) => read.has(name))
+      : getters.length > 0 || saved?.some((entry) => entry.length > 1);
+    const fields = Buffer.from(encodeForHash(own));
+    if (!needsMore) return digestOf(fields);
+    const gotten = Object.fromEntries(getters.map((name) => [name, settledValue(model[name])]));
+    const rest = encodeForHash([gotten, {}, saved, hiddenStateOf(model) !== undefined]);
+    return digestOf(Buffer.concat([Uint8Array.of(valueInstance), fields.subarray(1), rest]));
   } catch {
-    // A hidden field is no plain data.
     return undefined;
   }
+}
+
+/** No function has asked for this promise, so its rejection must not end the process. */
+function settledValue(value: unknown): unknown {
+  if (isPromiseObject(value)) value.catch(() => undefined);
+  return value;
 }
 
 /** Returns the key of a row with finer digits in 0.10.0 and before, whose readers cut times to milliseconds. */

@@ -5,7 +5,6 @@ import {
   hasFields,
   hasMoreThanFields,
   hasToJson,
-  isInScript,
   isInstanceCopy,
   plainRow,
   warnJob,
@@ -22,16 +21,12 @@ const storing: readonly Step["type"][] = [
   "distinctOn",
   "shuffle",
   "repartition",
-  "mapAsync",
 ];
 
 function converterFor(step: Step): ((row: unknown) => unknown) | undefined {
   if (step.type === "select") return (row) => selectable(row, step.fields);
   // Such a `withFields` runs the functions of a window. Any other one converts its rows itself, after its functions have seen them.
   if (copying.includes(step.type) || (step.type === "withFields" && step.dropsChanges)) return copiableRow;
-  // The key of a cached call may come from the instance. Its encoder then makes it plain.
-  if (step.type === "mapAsync" && step.policy.version !== undefined && isInScript())
-    return (row) => (hasMoreThanFields(row) && hasToJson(row as object) ? row : plainRow(row));
   return storing.includes(step.type) ? plainRow : undefined;
 }
 

@@ -1,8 +1,8 @@
 import type { StepOf } from "@fanfold/planner";
-import { decodeValue, encodeValue } from "@fanfold/records";
+import { decodeValue } from "@fanfold/records";
 import { keysInRowOrder, partitionOfKey, rangeOfPartition } from "../calls/call-keys.js";
 import { PipelinedCalls } from "../calls/pipelined-calls.js";
-import { digestOfRow } from "../calls/row-keys.js";
+import { calledRow } from "../calls/row-keys.js";
 import type { OperatorKind } from "../codegen/operator.js";
 
 /**
@@ -33,8 +33,7 @@ export const mapAsync: OperatorKind<StepOf<"mapAsync">> = {
     return {
       demand: calls,
       push(row) {
-        const bytes = encodeValue(row);
-        emit(digestOfRow(step, row, bytes), bytes);
+        emit(...calledRow(step, row));
       },
     };
   },
@@ -50,8 +49,7 @@ export const mapAsync: OperatorKind<StepOf<"mapAsync">> = {
     let index = 0;
     return {
       push(row) {
-        const bytes = encodeValue(row);
-        const digest = digestOfRow(step, row, bytes);
+        const [digest, bytes] = calledRow(step, row);
         emit(ordered?.(digest) ?? digest, [place, index++, plain(bytes)]);
       },
     };

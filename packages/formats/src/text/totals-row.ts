@@ -15,6 +15,7 @@ const summaryLabel =
   /^\s*(?:(?:grand )?totals?|totale|totaal|totalt|total général|sum|summe|suma|somme|gesamt(?:summe|ergebnis)?|insgesamt|razem|итого|всего|[合总總][计計]|average)[:\s]*$/u;
 /** Matches a label such as `Total 2026`, which counts only together with the sums, because of `Total Recall`. */
 const mentionsTotals = /\b(?:total|totaal|summ?[ae]?\b|gesamt|overall)/i;
+const dateStart = /^(?:\d{4}-\d\d-\d\d|\d\d?[./]\d\d?[./]\d{4})/;
 /** Fewer or smaller numbers add up by chance too often. */
 const addendsMin = 3;
 const totalMin = 10;
@@ -204,14 +205,20 @@ class Tally {
       ({ total }) => Math.abs(total) >= totalMin,
     );
     const hasSums = large.length > 0 && (isBlankLabel || this.#isOdd || this.#areMost(matches));
+    // "Total" is also a brand. A row with a date of its own and no sum at all is data.
+    const isData = hasAll && this.#row.some((cell) => dateStart.test(cell)) && this.#matches(1).length === 0;
     const doubt = hasSums
       ? "it holds the sums of rows above"
-      : this.#says
+      : this.#says && !isData
         ? "its label says so, although it does not hold the sums of three or more rows"
         : this.#isOdd
           ? "it has a word below numbers or dates"
           : undefined;
-    return { isProven: isLabelled && !this.#recurs, doubt, isHinted: this.#mentions || isBlankLabel };
+    return {
+      isProven: isLabelled && !this.#recurs,
+      doubt,
+      isHinted: (this.#mentions || isBlankLabel) && !isData,
+    };
   }
 }
 

@@ -16,6 +16,7 @@ export {
 } from "./dates.js";
 export { Decimal, hasDecimal } from "./decimal.js";
 export { inSmallerUnit, msOfDuration } from "./duration.js";
+export { gettersOfClass, hiddenStateOf } from "./hidden-state.js";
 export {
   hasMoreThanFields,
   isInstanceCopy,

@@ -3,10 +3,12 @@
  * a window, or because the aggregator cannot merge. So in the calling process, the function of an aggregator such as `sum(f)`
  * moves into a step of its own, and the aggregator takes the result as a field.
  */
+
 import { type Aggregator, fieldsTakenBy, partsWithin, type WindowCall, withOwnFields } from "@fanfold/job";
 import { areNamedKeys } from "../builder/computed-keys.js";
 import { type Take, withFieldsFor } from "../builder/hoisted-parts.js";
 import { KeyedRows, PlannedRows } from "../builder/planned-rows.js";
+import { hoistingMaps } from "../traced-rows.js";
 
 type AnyAggregator = Aggregator<unknown, unknown>;
 
@@ -58,6 +60,7 @@ export function withHoistedFunctions(
     for (const [name, take] of takes) own[name] = take(row);
     return own;
   };
+  hoistingMaps.set(extended, fields);
   return method === "total"
     ? rows.map(extended).total(first, by)
     : (rows as KeyedRows).mapValues(extended).reduce(first, by);
