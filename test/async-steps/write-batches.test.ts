@@ -31,7 +31,14 @@ describe.skipIf(!hasMariadb)("writeBatches", () => {
   beforeAll(async () => {
     const { port, stop } = await startMariadb("numbers (n int, batch char(32), place int)");
     db = await createConnection({ host: "127.0.0.1", port, user: "tester", database: "shop" });
-    job = [join(import.meta.dirname, "jobs/fill-mariadb.ts"), "--set", `port=${port}`];
+    // The job counts its batches, to hang at one of them.
+    job = [
+      join(import.meta.dirname, "jobs/fill-mariadb.ts"),
+      "--set",
+      `port=${port}`,
+      "--ignore-warning",
+      "OUTER_STATE",
+    ];
     return () => db.end().finally(stop);
   });
   beforeEach(async () => void (await query("DELETE FROM numbers")));

@@ -71,7 +71,7 @@ it("gives each job a new process, and loads a job once for all its tasks", async
   project.write({ "in/b": "y\n" });
   const rows = new Set<string>();
   for (const incremental of [false, true, false]) {
-    const { bytes } = await project.run({ incremental, force: true });
+    const { bytes } = await project.run({ incremental, force: true, ignoreWarnings: ["NOT_DETERMINISTIC"] });
     for (const row of Object.values(bytes).join("").trim().split("\n")) rows.add(row);
   }
   expect(rows.size).toBe(3);

@@ -98,15 +98,15 @@ describe("single files", () => {
     await expect(saveAll({ [a]: rows, [b]: rows })).rejects.toThrow(`already published: ${a}`);
   });
 
-  it("give a warning if a glob or a folder reads them again, but not if they are named", async () => {
+  it("are left out if a glob or a folder would read them again, but not if they are named", async () => {
     const dir = tempFolder();
     const total = join(dir, "weeks", "total.jsonl");
     await from([{ n: 1 }]).save(join(dir, "weeks", "1.jsonl"));
     symlinkSync("weeks", join(dir, "link"));
-    const warnings = [];
     for (const input of ["weeks/*.jsonl", "weeks/*.jsonl", "link", "weeks/total.jsonl"])
-      warnings.push((await from(join(dir, input)).save(total, { force: true, onWarning: () => 0 })).warnings);
-    const again = [expect.stringContaining(`The input includes ${total}`)];
-    expect(warnings).toEqual([[], again, again, []]);
+      expect(await from(join(dir, input)).save(total, { force: true }), input).toMatchObject({
+        rows: 1,
+        warnings: [],
+      });
   });
 });

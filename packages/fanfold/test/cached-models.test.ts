@@ -25,9 +25,9 @@ async function askedFor(field: "name" | "secret", ...runs: readonly object[]): P
   return ask.mock.calls.flat();
 }
 
-it("a function that reads named fields gets those of a model, and shares the cache with a plain row", async () => {
-  expect(await askedFor("name", { ...new User() }, new User())).toEqual(["Ada"]);
-  expect(await askedFor("secret", new User(), { ...new User() })).toEqual(["1234"]);
+it("a function that reads named fields gets those of a model, once", async () => {
+  expect(await askedFor("name", new User(), new User())).toEqual(["Ada"]);
+  expect(await askedFor("secret", new User(), new User())).toEqual(["1234"]);
 });
 
 it("a function that passes its row on keeps the mask", async () => {

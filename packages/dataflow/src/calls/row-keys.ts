@@ -34,9 +34,10 @@ function withFieldsRead({ run, policy }: StepOf<"mapAsync">, row: unknown): unkn
   const read =
     plain !== row && policy.size === undefined && policy.onError === undefined && fieldsReadBy(run);
   if (!read) return plain;
+  const own = [...read].map((name) => [name, Reflect.get(row as object, name)] as const);
+  const shown: Readonly<Record<string, unknown>> = { ...(plain as object) };
   // Equal rows share a call, so the other fields must stay.
-  return {
-    ...(plain as object),
-    ...Object.fromEntries([...read].map((name) => [name, Reflect.get(row as object, name)])),
-  };
+  return own.every(([name, value]) => value === shown[name])
+    ? plain
+    : { ...shown, ...Object.fromEntries(own) };
 }
