@@ -85,7 +85,14 @@ it("keeps warnings and random rows through a failure, a new leader and a resume"
   await replicas.leader();
   await startWorker("w1", replicas.urls, at("w1"), ["--slots", "2"]);
   const target = { coordinators: replicas.urls.split(","), token };
-  const options = { ...target, failOnWarnings: false, reducers: 2, splitBytes: 2_000, inputs: at("sales.jsonl"), out: at("out") };
+  const options = {
+    ...target,
+    failOnWarnings: false,
+    reducers: 2,
+    splitBytes: 2_000,
+    inputs: at("sales.jsonl"),
+    out: at("out"),
+  };
   const run = await patiently(() =>
     submitJob<AnyPipeline>(write("broken.ts", plan("row.n.no.such")), options),
   );

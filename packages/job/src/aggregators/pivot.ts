@@ -55,7 +55,10 @@ function ofRowsWith(field: string, value: Label, by: Aggregator<unknown, unknown
     return (
       own === text ||
       own === number ||
-      (typeof value === "number" && typeof own === "string" && own.startsWith("0") && Number(own) === value) ||
+      (typeof value === "number" &&
+        typeof own === "string" &&
+        own.startsWith("0") &&
+        Number(own) === value) ||
       (typeof own === "boolean" && String(own) === text) ||
       own === asBigint ||
       (typeof own === "object" && dayMs !== undefined && asDate(own)?.getTime() === dayMs)

@@ -16,7 +16,7 @@ import { fillsCache } from "./caches.js";
 import { type Answer, allAnswers, type Effects, effectNames, type PlainArguments } from "./effects.js";
 import type { FieldUses, Takes } from "./field-uses.js";
 import { type Call, Heap, type Kind, Thing, union, type Value } from "./heap.js";
-import { isParams, type Scopes, type Variable, keyName } from "./scopes.js";
+import { isParams, keyName, type Scopes, type Variable } from "./scopes.js";
 import { UseNotes } from "./use-notes.js";
 
 type NodeOf<T extends AnyNode["type"]> = Extract<AnyNode, { type: T }>;
