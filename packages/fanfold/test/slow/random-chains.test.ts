@@ -66,7 +66,7 @@ it.each(
     )) {
       const texts = (rows: readonly unknown[]) =>
         name.startsWith("ordered") ? rows.map(textOf) : rows.map(textOf).sort();
-      const rows = await (outputs[name] as Rows<unknown>).toArray({ onWarning: () => undefined });
+      const rows = await (outputs[name] as Rows<unknown>).toArray({ failOnWarnings: false, onWarning() {} });
       expect(texts(rows), name).toEqual(texts(expected));
     }
   },
