@@ -181,15 +181,13 @@ describe("reading", () => {
     });
   });
 
-  it("numbers the rows of an array in errors, and warns if they look like files", async () => {
+  it("numbers the rows of an array in errors, and stops if they look like files", async () => {
     await expect(
       from(["1", "{"])
         .map((text) => JSON.parse(text))
         .toArray(),
     ).rejects.toThrow("at row 2 of from()");
-    const onWarning = vi.fn();
-    await from(["a.csv", "b.csv"]).toArray({ onWarning });
-    expect(onWarning.mock.calls.join()).toMatch(/from\(paths, csv\(\)\)/);
+    await expect(from(["a.csv", "b.csv"]).toArray()).rejects.toThrow("from(paths, csv())");
   });
 
   it("gives each of two overlapping runs its own warnings", async () => {
@@ -197,6 +195,7 @@ describe("reading", () => {
     const [own, others]: [string[], string[]] = [[], []];
     async function* slow() {
       yield await from("a.jsonl", jsonLines({ fields: { nmae: "string?" } })).toArray({
+        failOnWarnings: false,
         onWarning: (text) => own.push(text),
       });
     }
