@@ -205,8 +205,8 @@ class Tally {
       ({ total }) => Math.abs(total) >= totalMin,
     );
     const hasSums = large.length > 0 && (isBlankLabel || this.#isOdd || this.#areMost(matches));
-    // "Total" is also a brand. A row with a date of its own and no sum at all is data.
-    const isData = hasAll && this.#row.some((cell) => dateStart.test(cell)) && this.#matches(1).length === 0;
+    // "Total" is also a brand. A row with a date of its own is data, unless it holds sums.
+    const isData = hasAll && this.#row.some((cell) => dateStart.test(cell)) && matches.length === 0;
     const doubt = hasSums
       ? "it holds the sums of rows above"
       : this.#says && !isData

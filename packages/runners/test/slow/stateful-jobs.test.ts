@@ -83,7 +83,8 @@ describe("rows that two stages need", () => {
         sent: stamped.writeBatches("send", send, { size: 10 }),
         shares: pages.map(({ url, amount }, { all }) => ({ host: url.host, share: amount / all }), { all }),
       };`,
-      {},
+      // The two computations differ in the time, which no output has.
+      { failOnWarnings: false },
       engine(),
     );
     expect(await rowsOf("shares")).toEqual([
@@ -195,7 +196,7 @@ describe("a task", () => {
     vi.stubEnv("TZ", "UTC");
     write("in.csv", "at\n2026-03-02T20:30:00Z\n");
     const code = `export default from(dir + "/in.csv").map(({ at }) => ({ day: at.${method}() }));`;
-    const { warnings } = await run(code, {}, withVariable("TZ", zone));
+    const { warnings } = await run(code, { failOnWarnings: false }, withVariable("TZ", zone));
     expect(warnings.filter((text) => text.includes("time zone Asia/Tokyo, not in UTC"))).toHaveLength(count);
     expect(warnings).toHaveLength(count);
   });
