@@ -4,7 +4,6 @@ import {
   type Aggregator,
   aggregatorFacts,
   approxDistinct,
-  corr,
   countDistinct,
   defineAggregator,
   distinct,
@@ -144,12 +143,6 @@ it("gives undefined where SQL gives NULL", () => {
   expect([...given, ...(fold(quantiles([0.5]), []) as unknown[]), fold(stddev(), [1])]).toEqual(
     Array(7).fill(undefined),
   );
-  expect(
-    fold(corr("a", "b"), [
-      { a: 1, b: 1 },
-      { a: 1, b: 2 },
-    ]),
-  ).toBeUndefined();
 });
 
 it("defineAggregator refuses a function that is missing, misspelled or returns no state", () => {

@@ -85,7 +85,7 @@ compiles("the aggregators take the fields of the rows", ({ sales }) => {
   );
   expectTypeOf([row.middle, row.north, row.south]).toEqualTypeOf<number[]>();
   expectTypeOf(row.spread).toEqualTypeOf<number | undefined>();
-  expectTypeOf(row.r).toEqualTypeOf<number | undefined>();
+  expectTypeOf(row.r).toBeNumber();
   expectTypeOf(row.best).toEqualTypeOf<Sale | undefined>();
   expectTypeOf(rowOf(sales.groupBy("day", pivot("shop", ["north"], sum("price")))).north).toBeNumber();
   expectTypeOf(rowOf(sales.groupBy("day", pivot("id", [1, 2], count())))[2]).toBeNumber();

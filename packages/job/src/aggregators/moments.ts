@@ -145,21 +145,18 @@ export function stddev(of?: Taken, ...surplus: unknown[]): Aggregator<never, num
 
 /**
  * Computes Pearson's correlation of two fields, from exact sums. Rows in which either is missing are skipped.
- * The result is `undefined` unless both fields vary.
+ * The result is `NaN` unless both fields vary.
  *
  * @example
- * sales.total("result", corr("day", "price")).map((r) => r?.toFixed(3))
+ * sales.total("result", corr("day", "price")).map((r) => r.toFixed(3))
  * // "0.866"
  */
 export function corr<V>(
   a: NoInfer<FieldOf<V, Numeric>>,
   b: NoInfer<FieldOf<V, Numeric>>,
-): Aggregator<V, number | undefined>;
-export function corr<F extends string>(
-  a: F,
-  b: F,
-): Aggregator<WithField<F, Numeric | Missing>, number | undefined>;
-export function corr(a: string, b: string, ...surplus: unknown[]): Aggregator<never, number | undefined> {
+): Aggregator<V, number>;
+export function corr<F extends string>(a: F, b: F): Aggregator<WithField<F, Numeric | Missing>, number>;
+export function corr(a: string, b: string, ...surplus: unknown[]): Aggregator<never, number> {
   if (typeof a !== "string" || typeof b !== "string")
     throw new FanfoldError("JOB_INVALID", 'corr: pass the names of two fields, as in corr("price", "units")');
   refuseSurplus("corr", surplus);
@@ -171,7 +168,7 @@ export function corr(a: string, b: string, ...surplus: unknown[]): Aggregator<ne
       throw thrownInField(thrown, field);
     }
   };
-  const correlation: RowAggregator<number | undefined> = {
+  const correlation: RowAggregator<number> = {
     kind: "corr",
     fields: [a, b],
     args: [a, b],
@@ -188,7 +185,6 @@ export function corr(a: string, b: string, ...surplus: unknown[]): Aggregator<ne
     },
     finish: (moments: Moments) => {
       const [x, y] = [ownSpreadOf(moments, ofX), ownSpreadOf(moments, ofY)];
-      if (x === 0 || y === 0) return undefined;
       // A single square root gives exactly 1 for equal fields, but the product can overflow or underflow.
       const scale = x * y > 1e-300 && x * y < 1e300 ? Math.sqrt(x * y) : Math.sqrt(x) * Math.sqrt(y);
       return Math.max(-1, Math.min(1, spreadOf(moments, ofX, ofY, ofPairs) / scale));
