@@ -46,15 +46,15 @@ export async function totalsOf(
   const summaries = summariesIn(rows);
   const tally = new Tally(summaries, isOdd);
   for await (const some of typeof all === "function" ? all() : [rows]) if (!tally.takes(some)) return [];
-  const { isProven, doubt, isHinted } = tally.verdict(all !== undefined);
-  if (totals === "drop") return isProven || isHinted || doubt ? summaries : [];
+  const { isProven, reason, isHinted } = tally.verdict(all !== undefined);
+  if (totals === "drop") return isProven || isHinted || reason ? summaries : [];
   const shown = `the last row, ${quotedStart(summaries[0]!.join(", "))},`;
   const [drop, keep] = ["drop", "keep"].map((choice) => `${kind}({ totals: "${choice}" })`);
   if (isProven) {
     const text = `${shown} holds the totals of the others, and is left out; to confirm that, use ${drop}; to read it, use ${keep}`;
     warn({ code: "EXTRAS_LEFT_OUT", topic: "totals", text });
-  } else if (doubt !== undefined) {
-    const text = `${shown} may be a row of totals, because ${doubt}; to leave it out, use ${drop}; if it is data, use ${keep}`;
+  } else if (reason !== undefined) {
+    const text = `${shown} may be a row of totals, because ${reason}; to leave it out, use ${drop}; if it is data, use ${keep}`;
     warn({ code: "ROW_NOT_DATA", topic: "totals", text });
   }
   return isProven ? summaries : [];
@@ -196,7 +196,7 @@ class Tally {
   }
 
   /** @param hasAll whether the tally has had all rows of the table */
-  verdict(hasAll: boolean): { isProven?: boolean; doubt?: string | undefined; isHinted?: boolean } {
+  verdict(hasAll: boolean): { isProven?: boolean; reason?: string | undefined; isHinted?: boolean } {
     if (!this.#isPast) return {};
     const isBlankLabel = this.#gaps.length > 0 && this.#rows > 1;
     const matches = hasAll ? this.#matches(this.#says && this.#rows >= addendsMin ? 1 : addendsMin) : [];
@@ -207,7 +207,7 @@ class Tally {
     const hasSums = large.length > 0 && (isBlankLabel || this.#isOdd || this.#areMost(matches));
     // "Total" is also a brand. A row with a date of its own is data, unless it holds sums.
     const isData = hasAll && this.#row.some((cell) => dateStart.test(cell)) && matches.length === 0;
-    const doubt = hasSums
+    const reason = hasSums
       ? "it holds the sums of rows above"
       : this.#says && !isData
         ? "its label says so, although it does not hold the sums of three or more rows"
@@ -216,7 +216,7 @@ class Tally {
           : undefined;
     return {
       isProven: isLabelled && !this.#recurs,
-      doubt,
+      reason,
       isHinted: (this.#mentions || isBlankLabel) && !isData,
     };
   }

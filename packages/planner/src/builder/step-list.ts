@@ -143,9 +143,9 @@ export class StepList {
     const hasPlainSides = Object.values(sidesOf(step)).every((id) => this.steps[id]!.isPlain);
     const plain = !getsPlain ? "none" : hasPlainSides ? "all" : "row";
     const effects = joinedEffects(functions.map((f) => this.#pipeline.code.effectsOf(f, plain)));
-    const mayPass =
+    const keepsObjects =
       step.type === "orderBy" ? step.isRestoring : step.type === "limit" && inputs[0]!.isPipelined;
-    const isDecoded = rows?.isDecoded === true && !mayPass;
+    const isDecoded = rows?.isDecoded === true && !keepsObjects;
     const isTrusted = functions.length === 0 || !isSwitchedOff("analysis");
     const sparesParts = isTrusted && cannot(effects, "modifiesParts", "keeps");
     const isHarmless = sparesParts && cannot(effects, "modifies", "acts");

@@ -13,7 +13,7 @@ import {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** What is stored after the fields. The names of the first two parts are lost. Only rows of earlier releases have more than one part. */
+/** The data after the fields of a row. The first two parts name its lost fields. Only rows of earlier releases have more than one part. */
 export type StoredRest = readonly [
   lost: Fields,
   unreadable?: Fields,
