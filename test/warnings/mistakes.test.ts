@@ -230,6 +230,9 @@ describe.each([
     ["DATE_AS_TEXT", (all) => all.filter((row: Any) => row.day > new Date("2026-03-12"))],
     ["TEXT_AS_NUMBER", (all) => all.map((row: Any) => row.text + row.fee)],
     ["TEXT_AS_NUMBER", (all) => all.filter((row: Any) => row.text > row.fee)],
+    ["TEXT_AS_NUMBER", (all) => all.filter((row: Any) => row.text > "900")],
+    ["TYPES_MIXED", (all) => all.filter((row: Any) => (new Date(row.day).getUTCDay() as Any) === "0")],
+    ["TYPES_MIXED", (all) => all.filter((row: Any) => row.day.slice(0, 4) === 2026)],
     ["TEXT_AS_NUMBER", (all) => all.orderBy("-text").limit(1)],
     ["TEXT_AS_NUMBER", (all) => all.groupBy("town", { most: max("text") })],
     ["TEXT_AS_NUMBER", (all) => all.sortBy("clock", (row: Any) => row.clock)],
@@ -257,6 +260,8 @@ describe.each([
         a: sum((row: Any) => (row.paid ? row.tip * 2 : 0)),
         b: sum((row: Any) => (row.tip ?? 0) * 2),
       }),
+    (all) => all.filter((row: Any) => row.code >= "020" && row.amount > "900" && row.day >= "2026"),
+    (all) => all.filter((row: Any) => row.day.slice(0, 4) === "2026" && Number(row.fee) % 2 === 0),
     (all) => all.orderBy(["code", "day", "town"]),
     (all) => all.groupBy("size", { all: sum("amount") }),
   ])("nothing is found in %s", async (plan) => {

@@ -31,6 +31,28 @@ it("keeps a mask through edits, and stops a withFields that would remove it", as
   ).rejects.toThrow("returns no fields");
 });
 
+it("stops an edit that toJSON() can no longer mask, and no other", async () => {
+  function toJSON(this: Row) {
+    return { id: this.id, note: this.note, iban: this.iban && `…${this.iban.slice(-2)}`, cents: this.cents };
+  }
+  const rows = model({ id: 1, note: null, iban: null, cents: 250, token: "t0" }, toJSON);
+  const enriched = (edit: (row: Row) => Promise<Row>) => rows.mapAsync("enrich", edit).toArray();
+  await expect(enriched(async (row) => Object.assign(row, { iban: "DE0212" }))).rejects.toThrow(
+    'assigns the field "iban", which the toJSON() of Model hides or changes',
+  );
+  const renewed = (row: Row) => {
+    row.token = "t1";
+    return row;
+  };
+  await expect(rows.orderBy("id").map(renewed).toArray()).rejects.toThrow('assigns the field "token"');
+  expect(await rows.map(renewed).orderBy("id").toArray()).toEqual([
+    { id: 1, note: null, iban: null, cents: 250 },
+  ]);
+  expect(await enriched(async (row) => Object.assign(row, { note: "a", cents: 9, rank: 2 }))).toEqual([
+    { id: 1, note: "a", iban: null, cents: 9, rank: 2 },
+  ]);
+});
+
 it("describes the fields that are saved", async () => {
   function toJSON(this: Row) {
     return { euros: this.cents / 100 };

@@ -97,7 +97,7 @@ function addedBy(step: Step): readonly string[] {
 }
 
 /** Returns the name that a field has in the step's inputs; undefined if it cannot come from there. */
-function nameBefore(step: Step, name: string, { code }: PipelineSteps): string | undefined {
+export function nameBefore(step: Step, name: string, { code }: PipelineSteps): string | undefined {
   if (step.type === "rename" || step.type === "drop") {
     const isPrefix = step.type === "rename" && step.isPrefix === true;
     return (

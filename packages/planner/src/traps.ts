@@ -12,6 +12,7 @@ import { noDecisions } from "./decisions.js";
 import { cannot } from "./effects/effects.js";
 import { type FieldUses, pathOf, rightField, type Takes } from "./effects/field-uses.js";
 import { type Absence, absenceOf, isListed, type Origin } from "./field-origins.js";
+import { instancesBefore, maskTrap } from "./masked-edits.js";
 import {
   isAggregated,
   isPredicateOf,
@@ -25,9 +26,10 @@ import {
 import type { PipelineSteps, Step, StepOutput } from "./pipeline-steps.js";
 import { shown } from "./schema.js";
 import { fieldsReturnedBy } from "./source/function-fields.js";
-import { nodesOf, TopFunctions, treeOf } from "./source/syntax-tree.js";
+import { TopFunctions } from "./source/syntax-tree.js";
 import { aboutStep } from "./step-lines.js";
 import { functionsOf, kindOf } from "./steps/known-steps.js";
+import { comparesNumberWithText, returnsNothing } from "./syntax-traps.js";
 import { orderTrap } from "./text-order.js";
 import { rowFunctionsOf, type TracedRows, tracedRows } from "./traced-rows.js";
 import type { UserFunction } from "./user-function.js";
@@ -169,6 +171,19 @@ class Search {
       (step.type === "filter" || code.effectsOf(f, "all").acts === "cannot")
     )
       this.#warn(id, "ARGUMENT_MISREAD", "has a function with a block in braces, but without return.");
+    if (comparesNumberWithText(f))
+      this.#warn(
+        id,
+        "TYPES_MIXED",
+        "compares a number with a text, which is never equal to one. Convert one of them.",
+      );
+    for (const field of uses.row.fields.keys()) {
+      // A value that is computed from the masked one reveals nothing.
+      const isRead =
+        uses.reads.has(field) || uses.certain.has(field) || uses.uses.some((use) => use.field === field);
+      const origin = isRead ? undefined : instancesBefore(this.#pipeline, id, field);
+      if (origin !== undefined) this.#add([maskTrap(field)], { step: id, of: origin });
+    }
     this.#searchReads(
       { step: id, of, f },
       uses,
@@ -307,10 +322,4 @@ class Search {
 function isBuiltIn(field: string): boolean {
   const name = pathOf(field).at(-1)!;
   return name in {} || name === "toJSON";
-}
-
-function returnsNothing(f: UserFunction): boolean {
-  const tree = treeOf(f);
-  if (tree?.body.type !== "BlockStatement" || tree.body.body.length === 0 || tree.generator) return false;
-  return nodesOf(tree.body).every(({ type }) => type !== "ReturnStatement" && type !== "ThrowStatement");
 }

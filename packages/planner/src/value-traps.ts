@@ -133,13 +133,17 @@ function dateAsText({ use, type }: Site, kind: Kind, other: Kind): Warning | und
   );
 }
 
-function textAsNumber({ use, type }: Site, kind: Kind, other: Kind): Warning | undefined {
+function textAsNumber(site: Site, kind: Kind, other: Kind): Warning | undefined {
+  const { use, type } = site;
   const isField = typeof use.operand === "object";
   const isWrong =
     use.operation === "+"
       ? other === "number" || (isField && other === "numeral")
       : use.operation === "<" && isField && other === "numeral";
-  if (kind !== "numeral" || !isWrong || isDeclaredText(type)) return undefined;
+  return kind === "numeral" && isWrong && !isDeclaredText(type) ? textWarning(site) : undefined;
+}
+
+function textWarning({ use, type }: Site): Warning {
   const effect = use.operation === "+" ? "+ joins them" : '"980" is above "5440"';
   return {
     code: "TEXT_AS_NUMBER",
@@ -221,6 +225,8 @@ export function valueTraps(
     const type = types.get(field);
     const kinds = kindsOf(type);
     if (operand === "outer") return recallTrap({ use, type, all, isTyped: false }, kinds, recall);
+    if (operation === "<" && operand === "numeral" && kinds.includes("numeral"))
+      return thresholdTrap({ use, type, all, isTyped: false }, recall);
     const others =
       typeof operand === "object"
         ? kindsOf(types.get(operand.field))
@@ -324,6 +330,25 @@ export function nanTraps(all: FieldUses): readonly ValueTrap[] {
       },
     };
   });
+}
+
+/** Watches `row.salary > "90000"`, which is right for numbers, and for codes of equal length. */
+function thresholdTrap(site: Site, recall: Recall): readonly ValueTrap[] {
+  const { use, type, all } = site;
+  const f = recall();
+  const isOnlyCompared = all.every((each) => each.operation === "<" || isTest(each));
+  const judge = ([value]: readonly unknown[], row: unknown): Verdict => {
+    const kind = kindOfValue(value);
+    if (kind !== "numeral") return kind && (dateAsText(site, kind, "numeral") ?? false);
+    if (!f || !isOnlyCompared || isDeclaredText(type) || pathOf(use.field).length > 1) return false;
+    const resultWith = (given: unknown): string => String(resultsOf(f, row, use.field, given));
+    try {
+      return resultWith(value) === resultWith(Number(value)) || textWarning(site);
+    } catch {
+      return false;
+    }
+  };
+  return [{ fields: [use.field], open: () => judge }];
 }
 
 /** Watches a comparison with a variable of unknown type. The function is asked whether a value of another type would match it. */
