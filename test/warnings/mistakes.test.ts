@@ -233,6 +233,38 @@ describe.each([
     ["TEXT_AS_NUMBER", (all) => all.filter((row: Any) => row.text > "900")],
     ["TYPES_MIXED", (all) => all.filter((row: Any) => (new Date(row.day).getUTCDay() as Any) === "0")],
     ["TYPES_MIXED", (all) => all.filter((row: Any) => row.day.slice(0, 4) === 2026)],
+    [
+      "TYPES_MIXED",
+      (all) => all.filter((row: Any) => ((new Date(row.day).getUTCMonth() + 1) as Any) === "03"),
+    ],
+    [
+      "TYPES_MIXED",
+      (all) =>
+        all.map((row: Any) => {
+          switch (row.id) {
+            case 1:
+              return "first";
+            case "2":
+              return "second";
+            default:
+              return "later";
+          }
+        }),
+    ],
+    ["TEXT_AS_NUMBER", (all) => all.map(({ tip = "0" }: Any) => tip + 2)],
+    ["ARGUMENT_MISREAD", (all) => all.map((row: Any) => (Math as Any).round(row.amount / 7, 2))],
+    ["ARGUMENT_MISREAD", (all) => all.map((row: Any) => row.clock.split(":").map(parseInt))],
+    ["ARGUMENT_MISREAD", (all) => all.filter((row: Any) => row.town.startsWith("U", "G"))],
+    ["ARGUMENT_MISREAD", (all) => all.filter((row: Any) => (/ulm/ as Any).test(row.town, "i"))],
+    [
+      "FIELD_MISSING",
+      (all) =>
+        all.map((row: Any, side: Any) => row.amount / side.total, { all: all.total("all", sum("amount")) }),
+    ],
+    [
+      "FIELD_MISSING",
+      (all) => all.select("id", "amount").union(all.select("id", "tip").rename({ tip: "amonut" })),
+    ],
     ["TEXT_AS_NUMBER", (all) => all.orderBy("-text").limit(1)],
     ["TEXT_AS_NUMBER", (all) => all.groupBy("town", { most: max("text") })],
     ["TEXT_AS_NUMBER", (all) => all.sortBy("clock", (row: Any) => row.clock)],
@@ -262,6 +294,22 @@ describe.each([
       }),
     (all) => all.filter((row: Any) => row.code >= "020" && row.amount > "900" && row.day >= "2026"),
     (all) => all.filter((row: Any) => row.day.slice(0, 4) === "2026" && Number(row.fee) % 2 === 0),
+    (all) =>
+      all.map((row: Any) => {
+        switch (row.size) {
+          case 1:
+          case "1":
+          case "large":
+            return Math.round(Math.max(row.id, 2));
+          default:
+            return row.town.includes("r", 1) ? Number(row.tip ?? "0") + 2 : (row.fee ?? "0") + row.town;
+        }
+      }),
+    (all) =>
+      all.map((row: Any, side: Any) => row.amount / side.all.valueOf(), {
+        all: all.total("all", sum("amount")),
+      }),
+    (all) => all.select("id", "amount").union(all.select("id", "tip")),
     (all) => all.orderBy(["code", "day", "town"]),
     (all) => all.groupBy("size", { all: sum("amount") }),
   ])("nothing is found in %s", async (plan) => {
@@ -282,6 +330,11 @@ describe("in a guessed CSV file", () => {
     const declared = guess({ fields: { zip: "string?" } });
     expect(await berlin(declared).count()).toBe(1);
     expect(await outcomeOf(from(file(), declared).orderBy("zip"))).toBe("passes");
+  });
+
+  it("a text is never equal to a number", async () => {
+    const rows = from(await saved("a.csv")).filter((row: Any) => row.town === 3);
+    expect(await outcomeOf(rows)).toMatch(/^TYPES_MIXED .*"town" with a number/);
   });
 
   it("a missing value is not null", async () => {

@@ -44,7 +44,7 @@ export function isAggregated(step: Step, f: UserFunction): boolean {
 
 export interface Reading {
   readonly need: Need;
-  readonly uses: FieldUses;
+  readonly uses: FieldUses | undefined;
   /** Those of the plan's joins. */
   readonly prefixes: readonly string[];
 }
@@ -69,7 +69,10 @@ export function meantField(
     names.find((each) => isSwapped(each) || prefixes.some((prefix) => prefix + each === name));
   if (near === undefined || need === "needed") return near;
   // As in `row.userId ?? row.user_id`.
-  if ([...uses.reads].some((each) => pathOf(each).at(-1) === near && needOf(each, uses) === "allowed"))
+  if (
+    uses &&
+    [...uses.reads].some((each) => pathOf(each).at(-1) === near && needOf(each, uses) === "allowed")
+  )
     return undefined;
   const letters = (text: string): string => text.replace(/\d/g, "");
   const isLike = Math.max(name.length, near.length) > 4 && letters(name) !== letters(near);

@@ -26,10 +26,9 @@ import {
 import type { PipelineSteps, Step, StepOutput } from "./pipeline-steps.js";
 import { shown } from "./schema.js";
 import { fieldsReturnedBy } from "./source/function-fields.js";
-import { TopFunctions } from "./source/syntax-tree.js";
+import { declarationsOf, nameOf, nodesOf, TopFunctions, treeOf } from "./source/syntax-tree.js";
 import { aboutStep } from "./step-lines.js";
 import { functionsOf, kindOf } from "./steps/known-steps.js";
-import { comparesNumberWithText, returnsNothing } from "./syntax-traps.js";
 import { orderTrap } from "./text-order.js";
 import { rowFunctionsOf, type TracedRows, tracedRows } from "./traced-rows.js";
 import type { UserFunction } from "./user-function.js";
@@ -131,6 +130,7 @@ class Search {
       if (step.type === "mapAsync" && step.policy.size !== undefined)
         this.#searchFunction(step.run, id, of, "batch");
       if (step.type === "joinOn" && step.where) this.#searchCondition(step, id);
+      if (step.type === "union") this.#searchUnion(id, kindOf(step).inputs(step));
       this.#searchOrder(step, id);
       this.#searchNamed(step, id, of);
     }
@@ -154,6 +154,7 @@ class Search {
     const isPure = (): boolean => cannot(code.effectsOf(f, "all"), "acts", "modifies");
     const recall: Recall = () => (takes === "row" && f.length === 1 && isPure() ? (f as never) : undefined);
     const traps = [
+      ...uses.mistakes,
       ...valueTraps(uses, this.traced[of]!, recall),
       ...(isAggregated(step, f) ? nanTraps(uses) : []),
     ];
@@ -171,11 +172,14 @@ class Search {
       (step.type === "filter" || code.effectsOf(f, "all").acts === "cannot")
     )
       this.#warn(id, "ARGUMENT_MISREAD", "has a function with a block in braces, but without return.");
-    if (comparesNumberWithText(f))
+    const sides = "side" in step ? Object.keys(Object(step.side)) : [];
+    for (const name of sides.length === 0
+      ? []
+      : sidesReadBy(f).filter((each) => !sides.includes(each) && !isBuiltIn(each)))
       this.#warn(
         id,
-        "TYPES_MIXED",
-        "compares a number with a text, which is never equal to one. Convert one of them.",
+        "FIELD_MISSING",
+        `reads the side value ${shown(name)}, but is given only ${sides.map(shown).join(", ")}.`,
       );
     for (const field of uses.row.fields.keys()) {
       // A value that is computed from the masked one reveals nothing.
@@ -269,6 +273,19 @@ class Search {
     }
   }
 
+  /** Inputs may have different fields, but hardly two spellings of one. */
+  #searchUnion(id: number, [first, ...others]: readonly number[]): void {
+    const reading = { need: "allowed", uses: undefined, prefixes: [] } as const;
+    for (const other of others) {
+      const [a, b] = [this.traced[first!]!.names, this.traced[other]!.names];
+      for (const name of a && b ? b.difference(a) : []) {
+        const meant = meantField(name, [...a!.difference(b!)], reading);
+        const text = `has the field ${shown(name)} in one input, and ${shown(meant ?? "")} in another. Give both one name.`;
+        if (meant !== undefined) this.#warn(id, "FIELD_MISSING", text);
+      }
+    }
+  }
+
   #searchNamed(step: Step, id: number, of: number): void {
     const place = {
       steps: this.#pipeline.steps,
@@ -322,4 +339,33 @@ class Search {
 function isBuiltIn(field: string): boolean {
   const name = pathOf(field).at(-1)!;
   return name in {} || name === "toJSON";
+}
+
+function returnsNothing(f: UserFunction): boolean {
+  const tree = treeOf(f);
+  if (tree?.body.type !== "BlockStatement" || tree.body.body.length === 0 || tree.generator) return false;
+  return nodesOf(tree.body).every(({ type }) => type !== "ReturnStatement" && type !== "ThrowStatement");
+}
+
+/** Returns the names that a function takes from its second argument. */
+function sidesReadBy(f: UserFunction): readonly string[] {
+  const tree = treeOf(f);
+  const side = tree?.params[1];
+  if (side?.type === "ObjectPattern")
+    return side.properties.flatMap(
+      (each) =>
+        (each.type === "Property" &&
+          each.value.type !== "AssignmentPattern" &&
+          nameOf(each.key, each.computed)) ||
+        [],
+    );
+  if (side?.type !== "Identifier") return [];
+  const declarations = declarationsOf(tree!);
+  return nodesOf(tree!.body).flatMap(
+    (node) =>
+      (node.type === "MemberExpression" &&
+        declarations.get(node.object) === side &&
+        nameOf(node.property, node.computed)) ||
+      [],
+  );
 }

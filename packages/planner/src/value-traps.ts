@@ -95,7 +95,8 @@ function declaring({ origin }: TracedType = { type: "any" }, type: string): stri
 
 function neverEqual({ use, type, all, isTyped }: Site, kind: Kind, other: Kind): Warning | undefined {
   const isLiteral = typeof use.operand === "string";
-  const isStranger = isTyped && isLiteral && strangers[kind]?.includes(other);
+  const isNeverNumber = type?.type === "string" && texts.includes(kind) && other === "number";
+  const isStranger = isLiteral && (isNeverNumber || (isTyped && strangers[kind]?.includes(other)));
   if (!twins[kind]?.includes(other) && !isStranger) return undefined;
   // As in `paid === true || paid === "true"`.
   const fits = (each: unknown): boolean =>

@@ -1,4 +1,5 @@
 /** What a function does with the fields of its row. `use-notes.ts` finds it out, and `traps.ts` judges it. */
+import type { Warning } from "@fanfold/job";
 
 /** `numeral` is a text that spells a number, `truth` one that spells a boolean, and `date` any other with a digit. */
 export type Literal = "number" | "bigint" | "boolean" | "numeral" | "truth" | "date" | "text";
@@ -40,6 +41,8 @@ export interface FieldUses {
   readonly unpacked: ReadonlySet<string>;
   /** Whether it computes with its second argument, or returns it in a field, and reads no member that a number lacks. */
   readonly countsSecond: boolean;
+  /** The mistakes that its code shows, whatever the rows are. */
+  readonly mistakes: readonly Warning[];
   /** The row after the call. */
   readonly row: Origins;
   /** Undefined unless it returns its row, or objects that it has made. */

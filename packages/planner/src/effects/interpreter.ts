@@ -114,6 +114,7 @@ export class Interpreter {
     if (this.#depth >= depthMax) this.#steps = stepsMax;
     if (++this.#steps > stepsMax) return [];
     this.#depth += 1;
+    this.#notes?.see(node);
     const value = this.#expression(node, frame) ?? this.#statement(node, frame) ?? [];
     this.#depth -= 1;
     return this.#notes && value.length === 0 ? this.#notes.primitiveOf(node) : value;

@@ -2,6 +2,7 @@
  * Notes what a function does with the fields of its row, in a run of the interpreter of its own. There, each field and each
  * literal is an abstract object too. A use counts only if its operand can be nothing but that field.
  */
+import type { Warning } from "@fanfold/job";
 import { type AnyNode, nameOf } from "../source/syntax-tree.js";
 import {
   type FieldUse,
@@ -13,6 +14,7 @@ import {
   pathOf,
 } from "./field-uses.js";
 import { type Heap, Thing, type Value } from "./heap.js";
+import { mistakeIn } from "./syntax-mistakes.js";
 
 type CallNode = Extract<AnyNode, { type: "CallExpression" | "NewExpression" }>;
 
@@ -22,6 +24,11 @@ const converting =
 const makingTemporal = /^(?:Instant|Plain\w+|ZonedDateTime)\.from\w*$/;
 
 const testing = /^(?:Boolean|is(?:NaN|Finite)|Number\.is\w+|Array\.isArray)$/;
+
+const textDefault: Warning = {
+  code: "TEXT_AS_NUMBER",
+  text: "adds a number to a field whose default is a text, so + joins them. Leave out the quotes of the default.",
+};
 
 /** Deeper values are not followed, because a recursive helper would have no end. */
 const pathLengthMax = 5;
@@ -44,6 +51,7 @@ export class UseNotes {
   readonly #derivedFrom = new Map<Thing, string>();
   readonly #asked = new Set<string>();
   readonly #unpacked = new Set<string>();
+  readonly #mistakes = new Map<string, Warning>();
   #certain = new Set<string>();
   /** The number of conditions and patterns around the current expression. */
   #conditions = 0;
@@ -68,6 +76,11 @@ export class UseNotes {
   literal(value: unknown): Value {
     const kind = literalOf(value);
     return value === null ? [] : kind === undefined ? [this.computed] : this.#literalOf(kind);
+  }
+
+  see(node: AnyNode): void {
+    const mistake = mistakeIn(node);
+    if (mistake !== undefined) this.#mistakes.set(mistake.text, mistake);
   }
 
   /** Notes that the rest of the function may not run. */
@@ -196,6 +209,9 @@ export class UseNotes {
       const [field, operand] = [this.#fieldIn(own), this.#operandIn(other, operation)];
       const isConverted = field !== undefined && own.includes(this.#dates.get(field)!);
       if (field !== undefined && !isConverted) this.#add({ field, operation, operand });
+      const hasTextDefault = field !== undefined && own.includes(this.#literals.get("numeral")!);
+      if (hasTextDefault && operation === "+" && operand === "number")
+        this.#mistakes.set(textDefault.text, textDefault);
       const isArithmetic = /^[-*/%<]$/.test(operation) || operand === "number";
       if (isArithmetic && own.length === 1 && own[0] === this.second) this.#countsSecond = true;
     }
@@ -274,6 +290,7 @@ export class UseNotes {
       certain: this.#certain,
       unpacked: this.#unpacked,
       countsSecond: (this.#countsSecond || returnsSecond) && !this.#isSecondObject,
+      mistakes: [...this.#mistakes.values()],
       row: { ...row, isComplete: row.isComplete && !heap.hasRowEscaped },
       result: isKnown ? this.#originsOf(objects) : undefined,
     };
