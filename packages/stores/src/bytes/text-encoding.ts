@@ -1,9 +1,4 @@
-/**
- * Describes text encodings other than UTF-8: how to find line ends in their bytes, and how to decode them.
- *
- * `TextDecoder` handles all but one. Node decodes Windows-1252 as ISO 8859-1, in which € – “ ” are control
- * characters.
- */
+/** Describes text encodings other than UTF-8: how to find line ends in their bytes, and how to decode them. */
 
 export interface TextEncoding {
   /** Its standard name (WHATWG Encoding). */
@@ -26,28 +21,17 @@ export interface Units {
 }
 
 export const singleBytes: Units = { bytes: 1, low: 0 };
-const replacement = /\uFFFD/;
 
-const windows1252: TextEncoding = {
-  name: "windows-1252",
+const binary: TextEncoding = {
+  name: "binary",
   units: singleBytes,
   keepsAscii: true,
-  textOf: (bytes) =>
-    bytes
-      .toString("latin1")
-      .replace(/[\x80-\x9f]/g, (character) => windows1252Characters[character.charCodeAt(0) - 0x80]!),
-  // Unassigned bytes decode to control characters, as the standard specifies.
+  textOf: (bytes) => bytes.toString("latin1"),
   invalid: undefined,
   bytesPerCharacter: 1,
 };
 
-const binary: TextEncoding = { ...windows1252, name: "binary", textOf: (bytes) => bytes.toString("latin1") };
-
-/** The characters of the bytes 0x80 to 0x9f. */
-const windows1252Characters =
-  "\u20AC\x81\u201A\u0192\u201E\u2026\u2020\u2021\u02C6\u2030\u0160\u2039\u0152\x8D\u017D\x8F" +
-  "\x90\u2018\u2019\u201C\u201D\u2022\u2013\u2014\u02DC\u2122\u0161\u203A\u0153\x9D\u017E\u0178";
-
+/** Unlike `TextDecoder`, it tells invalid bytes from a U+FFFD in the file. */
 function utf16(name: string, low: 0 | 1, textOf: (bytes: Buffer) => string): TextEncoding {
   const units = { bytes: 2, low } as const;
   return { name, units, keepsAscii: false, textOf, invalid: /\p{Surrogate}/u, bytesPerCharacter: 2 };
@@ -63,8 +47,6 @@ function wholeUnits(bytes: Buffer): string {
   return bytes.toString("utf16le") + (bytes.length % 2 === 0 ? "" : "\uD800");
 }
 
-const own: readonly TextEncoding[] = [windows1252, utf16le, utf16be];
-
 /** Cached, because creating a decoder takes longer than reading a small file. */
 const known = new Map<string, TextEncoding | undefined>();
 
@@ -79,12 +61,12 @@ function newEncoding(label: string): TextEncoding | undefined {
   const name = decoder.encoding;
   if (name === "utf-8") return undefined;
   return (
-    own.find((encoding) => encoding.name === name) ?? {
+    [utf16le, utf16be].find((encoding) => encoding.name === name) ?? {
       name,
       units: singleBytes,
       keepsAscii: name !== "iso-2022-jp",
       textOf: (bytes) => decoder.decode(bytes),
-      invalid: replacement,
+      invalid: /\uFFFD/,
       bytesPerCharacter: /^(gb|big5|euc|shift|iso-2022)/.test(name) ? undefined : 1,
     }
   );
