@@ -1,13 +1,12 @@
 /** Builds the messages about bytes that are invalid in a file's encoding, with the option that would read them. */
 import { isUtf8 } from "node:buffer";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, type ReaderSpec } from "@fanfold/job";
 import { notText, signatureOf } from "@fanfold/stores";
 
 /** The decoding options of a text, whose bytes have already been converted to UTF-8. */
 export interface TextRules {
-  /** The name of the reader's function. Like `hasOptions` and `encoding`, it is used only in messages. */
-  readonly reader: string;
-  readonly hasOptions: boolean;
+  /** Like `encoding`, it is used only in messages. */
+  readonly reader: ReaderSpec;
   readonly encoding: string;
   readonly invalid: "error" | "replace";
 }
@@ -57,6 +56,9 @@ function adviceFor(near: string, rules: TextRules): string {
   return `name its encoding, as in ${withOption(rules, 'encoding: "windows-1252"')} for a file from Excel in Western Europe or the Americas. ${otherRegions}`;
 }
 
-function withOption({ reader, hasOptions }: TextRules, option: string): string {
-  return `${reader}({ ${hasOptions ? "…, " : ""}${option} })`;
+function withOption({ reader }: TextRules, option: string): string {
+  const isOption = ([name, value]: readonly [string, unknown]): boolean =>
+    value !== true && !["kind", "encoding", "invalid"].includes(name);
+  const hasOptions = reader.guessed === undefined && Object.entries(reader).some(isOption);
+  return `${reader.kind}({ ${hasOptions ? "…, " : ""}${option} })`;
 }

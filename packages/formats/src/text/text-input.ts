@@ -217,24 +217,5 @@ export function decodingOf(reader: ReaderSpec): Partial<TextDecoding> {
 }
 
 export function rulesOf(reader: ReaderSpec, form: Pick<TextForm, "encoding">): TextRules {
-  const { invalid = "error" } = decodingOf(reader);
-  return {
-    reader: reader.kind,
-    hasOptions: reader.guessed === undefined && hasOptions(reader),
-    encoding: form.encoding?.name ?? "UTF-8",
-    invalid,
-  };
-}
-
-/** Cached, because it is computed for every file although only messages need it. */
-const readersWithOptions = new WeakMap<ReaderSpec, boolean>();
-
-function hasOptions(reader: ReaderSpec): boolean {
-  const known = readersWithOptions.get(reader);
-  if (known !== undefined) return known;
-  const isOption = ([name, value]: readonly [string, unknown]): boolean =>
-    value !== true && !["kind", "encoding", "invalid"].includes(name);
-  const found = Object.entries(reader).some(isOption);
-  readersWithOptions.set(reader, found);
-  return found;
+  return { reader, encoding: form.encoding?.name ?? "UTF-8", invalid: decodingOf(reader).invalid ?? "error" };
 }
