@@ -4,7 +4,7 @@
  */
 import type { Aggregator, Combiner } from "./aggregators/aggregator.js";
 import { FanfoldError } from "./errors/fanfold-error.js";
-import { nearestName, type OptionNames } from "./errors/option-names.js";
+import { type AnyOptionNames, nearestName, type OptionNames } from "./errors/option-names.js";
 import type { Reader, Source, Writer } from "./formats/format.js";
 import type { AnyBuiltInMapper, KeyEmitted, ValueEmitted } from "./mappers.js";
 import type { Partitioner } from "./partitioners.js";
@@ -219,30 +219,31 @@ export function checkJob<J extends AnyJob>(definition: J): J {
     throw invalid("a job must be an object; export default defineJob({ … })");
   }
   const job: Readonly<Record<string, unknown>> = definition as never;
-  for (const field of Object.keys(job)) {
-    if (Object.hasOwn(fields, field)) continue;
-    const meant = nearestName(field, fields);
-    const question = meant === undefined ? "" : `; did you mean "${meant}"?`;
-    throw invalid(`"${field}" is not a field of a job${question}`);
-  }
-  if (typeof job["name"] !== "string" || !isPortableName(job["name"])) {
-    throw invalid(
-      '"name" must be 1 to 100 letters, digits, ".", "_" or "-", starting with a letter or digit',
-    );
-  }
+  checkDefinition("job", definition, fields);
   if (!hasObject(job["input"], "reader")) throw invalid('"input" must be a reader such as textLines()');
   if (typeof job["map"] !== "function") throw invalid('"map" must be a function');
   checkFunctions(job);
   checkOutputs(job);
   checkSinks(job["sinks"]);
-  const reducers = job["reducers"];
-  if (
-    reducers !== undefined &&
-    !(Number.isSafeInteger(reducers) && inRange(reducers as number, 1, reducersMax))
-  ) {
-    throw invalid(`"reducers" must be a whole number from 1 to ${reducersMax}`);
-  }
   return definition;
+}
+
+/** Checks the parts that jobs and pipelines share. @internal */
+export function checkDefinition(kind: "job" | "pipeline", definition: object, known: AnyOptionNames): void {
+  const unknown = Object.keys(definition).find((field) => !Object.hasOwn(known, field));
+  if (unknown !== undefined) {
+    const meant = nearestName(unknown, known);
+    const question = meant === undefined ? "" : `; did you mean "${meant}"?`;
+    throw invalid(`"${unknown}" is not a field of a ${kind}${question}`, kind);
+  }
+  const { name, reducers = 1 } = definition as { readonly name?: unknown; readonly reducers?: number };
+  if (typeof name !== "string" || !isPortableName(name))
+    throw invalid(
+      '"name" must be 1 to 100 letters, digits, ".", "_" or "-", starting with a letter or digit',
+      kind,
+    );
+  if (!(Number.isSafeInteger(reducers) && reducers >= 1 && reducers <= reducersMax))
+    throw invalid(`"reducers" must be a whole number from 1 to ${reducersMax}`, kind);
 }
 
 /** Whether a name can be used in file names, URLs and logs without escaping. @internal */
@@ -326,10 +327,6 @@ function hasObject(value: unknown, field: string): boolean {
   return typeof inner === "object" && inner !== null;
 }
 
-function inRange(value: number, low: number, high: number): boolean {
-  return value >= low && value <= high;
-}
-
-function invalid(message: string): FanfoldError {
-  return new FanfoldError("JOB_INVALID", `Not a job: ${message}${message.endsWith("?") ? "" : "."}`);
+function invalid(message: string, kind = "job"): FanfoldError {
+  return new FanfoldError("JOB_INVALID", `Not a ${kind}: ${message}${message.endsWith("?") ? "" : "."}`);
 }

@@ -1,9 +1,9 @@
 /** `definePipeline`, and the checks that distinguish a pipeline from a job. */
 
 import type { PlainParams } from "../definition.js";
-import { isPortableName, reducersMax } from "../definition.js";
+import { checkDefinition, isPortableName } from "../definition.js";
 import { FanfoldError } from "../errors/fanfold-error.js";
-import { nearestName, type OptionNames } from "../errors/option-names.js";
+import type { OptionNames } from "../errors/option-names.js";
 import type { AnyPipeline, Outputs, PipelineDefinition, Readers } from "./pipeline-definition.js";
 
 /**
@@ -45,18 +45,8 @@ export function isPipeline(definition: unknown): definition is AnyPipeline {
 export function checkPipeline<P extends AnyPipeline>(definition: P): P {
   if (typeof definition !== "object" || definition === null)
     throw invalid("a pipeline must be an object; export default definePipeline({ … })");
-  for (const field of Object.keys(definition)) {
-    if (Object.hasOwn(fields, field)) continue;
-    const meant = nearestName(field, fields);
-    throw invalid(
-      `"${field}" is not a field of a pipeline${meant === undefined ? "" : `; did you mean "${meant}"?`}`,
-    );
-  }
-  const { name, inputs, plan, reducers } = definition as Partial<AnyPipeline>;
-  if (typeof name !== "string" || !isPortableName(name))
-    throw invalid(
-      '"name" must be 1 to 100 letters, digits, ".", "_" or "-", starting with a letter or digit',
-    );
+  checkDefinition("pipeline", definition, fields);
+  const { inputs, plan } = definition as Partial<AnyPipeline>;
   if (typeof inputs !== "object" || inputs === null || Object.keys(inputs).length === 0)
     throw invalid('"inputs" must be an object of readers such as textLines()');
   for (const [input, reader] of Object.entries(inputs)) {
@@ -65,8 +55,6 @@ export function checkPipeline<P extends AnyPipeline>(definition: P): P {
       throw invalid(`the input ${input} must be a reader such as textLines()`);
   }
   if (typeof plan !== "function") throw invalid('"plan" must be a function');
-  if (reducers !== undefined && !(Number.isSafeInteger(reducers) && reducers >= 1 && reducers <= reducersMax))
-    throw invalid(`"reducers" must be a whole number from 1 to ${reducersMax}`);
   return definition;
 }
 
