@@ -192,29 +192,35 @@ function quotingOf(options: CsvOptions): Partial<Pick<CsvReaderSpec, "quote" | "
 
 type Defined<T> = { readonly [N in keyof T]?: Exclude<T[N], undefined> };
 
-function withoutUndefined<T extends object>(values: T): Defined<T> {
+export function withoutUndefined<T extends object>(values: T): Defined<T> {
   return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined)) as Defined<T>;
 }
 
-/** Returns the rules for the options that `csv()` and `xlsx()` share. */
-export function rowRules({
-  nulls = [],
-  totals = "drop",
-}: Pick<CsvOptions, "nulls" | "totals">): readonly (readonly [isRight: boolean, rule: string])[] {
+/** Checks the rules of `csv()` or `xlsx()`, and the options that they share. @throws `JOB_INVALID` */
+export function checkRules(
+  format: string,
+  { nulls = [], totals = "drop" }: Pick<CsvOptions, "nulls" | "totals">,
+  rules: readonly (readonly [isRight: boolean, rule: string])[],
+): void {
   const lists = typeof nulls !== "object" || Array.isArray(nulls) ? [nulls] : Object.values(nulls ?? [null]);
-  return [
-    [
-      lists.every((list) => Array.isArray(list) && list.every((text) => typeof text === "string")),
-      "nulls must be an array of strings, or an object with such an array for each field",
-    ],
-    [totals === "drop" || totals === "keep", 'totals must be "drop" or "keep"'],
-  ];
+  const broken = rules.find(([isRight]) => !isRight);
+  if (broken !== undefined) throw formatInvalid(`${format}: ${broken[1]}`);
+  if (!lists.every(areTexts))
+    throw formatInvalid(
+      `${format}: nulls must be an array of strings, or an object with such an array for each field`,
+    );
+  if (totals !== "drop" && totals !== "keep")
+    throw formatInvalid(`${format}: totals must be "drop" or "keep"`);
+}
+
+export function areTexts(value: unknown): boolean {
+  return Array.isArray(value) && value.every((text) => typeof text === "string");
 }
 
 function checkValues(options: CsvOptions): void {
   const { delimiter = ",", quote = '"', skip = 0, comment = "#", decimal = "." } = options;
   const { multiline = true, fill = true, spreadsheet = false, escape: escaping = '"' } = options;
-  const rules: readonly (readonly [isRight: boolean, rule: string])[] = [
+  checkRules("csv", options, [
     [
       (options.header ?? true) === true || Array.isArray(options.header),
       'header must be an array of the columns\' names, or true. To read files without a header, give the names: header: ["a", "b"]',
@@ -229,7 +235,6 @@ function checkValues(options: CsvOptions): void {
     [/^[^\r\n]+$/.test(comment), 'comment must be the prefix of comment lines, such as "#"'],
     [escaping === '"' || escaping === "\\", 'escape must be "\\"" or "\\\\"'],
     [decimal === "." || decimal === ",", 'decimal must be "." or ","'],
-    ...rowRules(options),
     [typeof multiline === "boolean", "multiline must be true or false"],
     [typeof fill === "boolean", "fill must be true or false"],
     [typeof spreadsheet === "boolean", "spreadsheet must be true or false"],
@@ -246,7 +251,5 @@ function checkValues(options: CsvOptions): void {
         (typeof options.currency === "string" && options.decimal !== undefined),
       'currency must be a string such as "$", and needs decimal: "." or decimal: ","',
     ],
-  ];
-  const broken = rules.find(([isRight]) => !isRight);
-  if (broken !== undefined) throw formatInvalid(`csv: ${broken[1]}`);
+  ]);
 }

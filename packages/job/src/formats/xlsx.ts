@@ -1,9 +1,8 @@
 import { checkOptions, type OptionNames } from "../errors/option-names.js";
-import { rowRules } from "./csv.js";
+import { areTexts, checkRules, withoutUndefined } from "./csv.js";
 import type { NullMarks } from "./csv-spec.js";
 import { type DateOptions, datedFields } from "./date-format.js";
 import type { Reader, Writer, XlsxSpec, XlsxWriterSpec } from "./format.js";
-import { formatInvalid } from "./format-invalid.js";
 import { type DeclaredRecord, type FieldOptions, type FlatFields, fieldSpecs } from "./schema.js";
 
 /** The options of `xlsx()`. `dateFormat` applies to dates that are stored as text. Writing uses only `sheet`, `fields` and `timeZone`. */
@@ -66,11 +65,8 @@ export function xlsx(
   const { sheet, header, skip, nulls, totals, maxBytes, timeZone } = options;
   const declared = options.fields === undefined ? undefined : fieldSpecs("xlsx", options.fields);
   const { fields, dates } = datedFields("xlsx", declared, options);
-  const told = Object.entries({ sheet, header, skip, nulls, totals, maxBytes, timeZone, fields });
-  const reader: XlsxSpec = {
-    kind: "xlsx",
-    ...Object.fromEntries(told.filter(([, value]) => value !== undefined)),
-  };
+  const told = { sheet, header, skip, nulls, totals, maxBytes, timeZone, fields };
+  const reader: XlsxSpec = { kind: "xlsx", ...withoutUndefined(told) };
   const writer: XlsxWriterSpec = {
     kind: "xlsx",
     ...(typeof sheet === "string" && { sheet }),
@@ -83,15 +79,10 @@ export function xlsx(
 
 function checkValues({ sheet = 1, header = true, skip = 0, maxBytes = 1, ...others }: XlsxOptions): void {
   const isFrom = (least: number, value: number): boolean => Number.isSafeInteger(value) && value >= least;
-  const areTexts = (value: unknown): boolean =>
-    Array.isArray(value) && value.every((text) => typeof text === "string");
-  const rules: readonly (readonly [isRight: boolean, rule: string])[] = [
+  checkRules("xlsx", others, [
     [typeof sheet === "string" || isFrom(1, sheet), "sheet must be a name, or a position counted from 1"],
     [header === true || areTexts(header), "header must be an array of the columns' names, or true"],
     [isFrom(0, skip), "skip must be a number of rows"],
-    ...rowRules(others),
     [isFrom(1, maxBytes), "maxBytes must be a whole number above 0"],
-  ];
-  const broken = rules.find(([isRight]) => !isRight);
-  if (broken !== undefined) throw formatInvalid(`xlsx: ${broken[1]}`);
+  ]);
 }
