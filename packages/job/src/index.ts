@@ -111,7 +111,6 @@ export {
   errorOfStage,
   fieldAdvice,
   fieldsShownMax,
-  nearestField,
   noSuchField,
   type Observation,
   type Observed,
@@ -119,9 +118,8 @@ export {
   warningsOfStage,
 } from "./errors/findings.js";
 export {
-  type AnyOptionNames,
   checkOptions,
-  nearestAmong,
+  nearestField,
   nearestName,
   type OptionNames,
   shownOption,

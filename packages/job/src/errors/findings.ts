@@ -11,7 +11,7 @@ import type { TimeKind } from "../values/temporal.js";
 import type { WarningCode } from "../warning-codes.js";
 import { type Warning, withCode } from "../warning-list.js";
 import type { ErrorReport } from "./fanfold-error.js";
-import { nearestName } from "./option-names.js";
+import { nearestField } from "./option-names.js";
 import { areComparable, type DigestType, digestTypes } from "./upgrade-findings.js";
 
 interface Lack {
@@ -281,10 +281,6 @@ export function noSuchField(field: string, fields: readonly string[]): string {
       ? "they have no fields."
       : `they have ${shown.join(", ")}${fields.length > fieldsShownMax ? ", …" : "."}`;
   return `the rows have no field ${JSON.stringify(field)}; ${meant === undefined ? known : `did you mean ${JSON.stringify(meant)}?`}`;
-}
-
-export function nearestField(field: string, fields: readonly string[]): string | undefined {
-  return nearestName(field, Object.fromEntries(fields.map((name) => [name, []])));
 }
 
 const consequences = {

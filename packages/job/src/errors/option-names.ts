@@ -57,8 +57,8 @@ export function nearestName(wanted: string, names: AnyOptionNames): string | und
   return nearest;
 }
 
-/** Like `nearestName`, for names without synonyms. */
-export function nearestAmong(wanted: string, names: readonly string[]): string | undefined {
+/** Like `nearestName`, for names without synonyms, such as those of fields. */
+export function nearestField(wanted: string, names: readonly string[]): string | undefined {
   return nearestName(wanted, Object.fromEntries(names.map((name) => [name, []])));
 }
 

@@ -3,7 +3,7 @@ import {
   extensionOf,
   isSink,
   jsonLines,
-  nearestAmong,
+  nearestField,
   type SinkExtension,
   type WriterSpec,
 } from "@fanfold/job";
@@ -56,7 +56,7 @@ export function checkNamedFields(list: StepList, output: StepOutput): void {
   const written = ("fields" in writer ? (writer.fields ?? []) : []).map((field) => field.name);
   const unwritten = fields.filter((field) => !written.includes(field));
   for (const field of written.filter((each) => !fields.includes(each))) {
-    const meant = nearestAmong(field, unwritten);
+    const meant = nearestField(field, unwritten);
     if (meant !== undefined)
       list.refuse(
         `the rows of the output ${name} have no field "${field}", which fields declares; did you mean "${meant}"?`,
@@ -75,7 +75,7 @@ export function checkNamedFields(list: StepList, output: StepOutput): void {
     else
       list.warnings.add({
         code:
-          option === "newer" || nearestAmong(field, fields) !== undefined
+          option === "newer" || nearestField(field, fields) !== undefined
             ? "FIELD_MISSING"
             : "OPTION_IGNORED",
         text: `The ${problem}, so ${effects[option]}. Correct that option, or leave it out.`,

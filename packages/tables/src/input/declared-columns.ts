@@ -1,5 +1,5 @@
 import { ColumnNames } from "@fanfold/formats";
-import { FanfoldError, nearestAmong, type Warn } from "@fanfold/job";
+import { FanfoldError, nearestField, type Warn } from "@fanfold/job";
 
 interface Named {
   readonly name: string;
@@ -25,7 +25,7 @@ export function declaredAmong<F extends Named & { readonly isOptional: boolean }
     const text = `the ${kind} table ${path} has no column "${field.name}", but ${names}`;
     if (!field.isOptional)
       throw new FanfoldError("RECORD_MALFORMED", text, { details: { path, retry: "never" } });
-    const meant = nearestAmong(field.name, others);
+    const meant = nearestField(field.name, others);
     if (meant === undefined) warn({ code: "COLUMN_ADDED", text });
     else
       warn({

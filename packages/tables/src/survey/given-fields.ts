@@ -1,7 +1,7 @@
 /** Puts the fields that the user has declared in place of the guessed ones. */
 
 import { ColumnNames } from "@fanfold/formats";
-import { FanfoldError, type GuessOptions, nearestAmong, optionsFor } from "@fanfold/job";
+import { FanfoldError, type GuessOptions, nearestField, optionsFor } from "@fanfold/job";
 import { type Note, warning } from "./notes.js";
 import { type FieldGuess, type Findings, isTimeType, noValueNote } from "./survey.js";
 
@@ -16,7 +16,7 @@ export function withGivenFields<F extends Findings>(found: F, given: GuessOption
     const index = columns.indexOf(name);
     const field = declaredField(name, declared, fields[index], given);
     const others = names.filter((other) => !Object.hasOwn(given.fields!, other));
-    const mayBeLate = field.type.endsWith("?") && nearestAmong(name, others) === undefined;
+    const mayBeLate = field.type.endsWith("?") && nearestField(name, others) === undefined;
     if (index < 0 && !mayBeLate && !Object.hasOwn(Object(declared), "path"))
       throw absent(
         name,
@@ -65,7 +65,7 @@ function declaredField(
 }
 
 function absent(name: string, names: readonly string[], hint: string): FanfoldError {
-  const meant = nearestAmong(name, names);
+  const meant = nearestField(name, names);
   const advice =
     meant === undefined ? `it has ${new ColumnNames(names)}.` : `did you mean ${JSON.stringify(meant)}?`;
   return new FanfoldError(
