@@ -152,9 +152,7 @@ export class CsvRecords {
 
   /** @throws `RECORD_MALFORMED`, `INPUT_ENCODING`, `RECORD_TOO_LARGE`. */
   batch(block: LineBlock, context: BlockContext): RecordBatch {
-    const { ids, warn } = this.#table!;
-    const shortened = ids.inBlock(block);
-    if (shortened !== undefined) warn({ code: "DATA_UNUSUAL", topic: "ids", text: shortened });
+    this.#table!.ids.see(block);
     const quick = this.#quick;
     if (quick === undefined || this.#totals.length > 0) return this.#rows(block, context);
     return blockBatch(quick, block, context, this.#session);
@@ -187,9 +185,7 @@ export class CsvRecords {
       ...numbers,
       nulls: marksOf(type === "string" ? ofTexts : this.#spec.nulls, name),
     }));
-    const ids = new ShortenedIds(data, dialect, this.#spec.fields);
-    const shortened = ids.inHead();
-    if (shortened !== undefined) warn({ code: "DATA_UNUSUAL", topic: "ids", text: shortened });
+    const ids = new ShortenedIds(data, dialect, this.#spec.fields, warn);
     // A row of units needs a warning only if all fields are strings. Other types reject it as malformed.
     const mayHaveUnits = this.#spec.skip === undefined && fields.every(({ type }) => type === "string");
     const units = mayHaveUnits ? unitsRow(data, dialect) : undefined;

@@ -2,7 +2,7 @@
  * Warns about artifacts of spreadsheets in a table: shortened ids and rows of units. Either may also be real
  * data. Nothing here runs per row.
  */
-import { type FieldSpec, literal } from "@fanfold/job";
+import { type FieldSpec, literal, type Warn } from "@fanfold/job";
 import type { LineBlock } from "@fanfold/stores";
 import { isBlank, isNumeric } from "../columns/table-header.js";
 import { isShortenedId, shortenedIdAdvice } from "../values/whole-numbers.js";
@@ -26,34 +26,33 @@ export class ShortenedIds {
   readonly #head: CsvSample;
   readonly #dialect: CsvDialect;
   readonly #fields: readonly FieldSpec[] | undefined;
+  readonly #warn: Warn;
   #blocksLeft: number;
 
-  constructor(head: CsvSample, dialect: CsvDialect, fields: readonly FieldSpec[] | undefined) {
+  /** Searches the beginning of the file at once. */
+  constructor(head: CsvSample, dialect: CsvDialect, fields: readonly FieldSpec[] | undefined, warn: Warn) {
     this.#head = head;
     this.#dialect = dialect;
     this.#fields = fields;
+    this.#warn = warn;
     this.#blocksLeft = head.isWhole ? 0 : parsedBlocksMax;
-  }
-
-  /** Returns a warning about the beginning of the file. */
-  inHead(): string | undefined {
-    const { text } = this.#head;
-    return text.includes("+") && /e\+[12]\d/i.test(text) ? this.#search([this.#head]) : undefined;
+    if (head.text.includes("+") && /e\+[12]\d/i.test(head.text)) this.#search([head]);
   }
 
   /**
-   * Returns a warning if the block seems to contain ids that a spreadsheet has shortened to scientific
+   * Warns if the block seems to contain ids that a spreadsheet has shortened to scientific
    * notation. The start of the file is also examined, to help distinguish ids from measurements.
    */
-  inBlock({ bytes, length, isLast }: LineBlock): string | undefined {
-    if (this.#blocksLeft <= 0 || !hasExponent(bytes.subarray(0, length))) return undefined;
-    return this.#search([this.#head, { text: bytes.toString("utf8", 0, length), isWhole: isLast }]);
+  see({ bytes, length, isLast }: LineBlock): void {
+    if (this.#blocksLeft > 0 && hasExponent(bytes.subarray(0, length)))
+      this.#search([this.#head, { text: bytes.toString("utf8", 0, length), isWhole: isLast }]);
   }
 
-  #search(samples: readonly CsvSample[]): string | undefined {
+  #search(samples: readonly CsvSample[]): void {
     this.#blocksLeft -= 1;
     const rows = samples.flatMap((sample) => tryStyle(sample, this.#dialect.style).rows);
-    return shortenedIds(rows, this.#dialect, this.#fields);
+    const text = shortenedIds(rows, this.#dialect, this.#fields);
+    if (text !== undefined) this.#warn({ code: "DATA_UNUSUAL", topic: "ids", text });
   }
 }
 
