@@ -1,5 +1,5 @@
 /** A declaration chooses fields, but a guess stands for all of them. So a file that arrives after the guess is refused if it has a further column. */
-import { FanfoldError, guessCall, type ReaderSpec, withGuessCalls, withoutQuery } from "@fanfold/job";
+import { FanfoldError, fieldCall, type ReaderSpec, withGuessCalls, withoutQuery } from "@fanfold/job";
 import type { ColumnNames } from "./columns/column-names.js";
 
 /** @throws `RECORD_MALFORMED` */
@@ -8,7 +8,7 @@ export function checkGuessedColumns({ guessed, kind }: ReaderSpec, columns: Colu
   const covered = new Set(names.map((name) => columns.indexOf(name)));
   const other = columns.names.find((_, index) => !covered.has(index));
   if (other === undefined || names.length === 0) return;
-  const call = guessCall({ fields: { [other]: kind === "csv" || kind === "xlsx" ? "string?" : "any?" } });
+  const call = fieldCall(other, kind === "csv" || kind === "xlsx" ? "string?" : "any?");
   const message =
     covered.size === 1 && covered.has(-1)
       ? `${withoutQuery(path)} has none of the columns of the other files, but ${columns}; read it with a from() of its own`
@@ -25,7 +25,7 @@ export function withGuessAdvice(error: FanfoldError, given: object | undefined):
   const advice =
     column === undefined || error.message.includes("guess(")
       ? ""
-      : `; to read its values as they are, use ${guessCall({ fields: { [column]: "any?" } })}`;
+      : `; to read its values as they are, use ${fieldCall(column, "any?")}`;
   const message = withGuessCalls(error.message + advice, given);
   return message === error.message ? error : new FanfoldError(code, message, { details, cause });
 }

@@ -17,7 +17,7 @@ export {
   withStoredForms,
 } from "./columns/stored-forms.js";
 export { listOf, type StoredPart, storedPart } from "./columns/stored-parts.js";
-export { commentAbove, findHeader, firstRowOf } from "./columns/table-header.js";
+export { commentAbove, filledCells, findHeader, firstRowOf } from "./columns/table-header.js";
 export type { StoredType } from "./columns/table-rows.js";
 export {
   declaringOption,
@@ -78,8 +78,9 @@ export { beginWarnings, warnOnce } from "./reader-warning.js";
 export { fileRecords, lookIntoFile, type RecordSourceLimits } from "./record-source.js";
 export { createSinkFactory } from "./sink-factory.js";
 export { sourceFailed, withoutFunctions } from "./source-errors.js";
+export { isMalformed } from "./text/malformed.js";
 export { type Beginning, TextStream } from "./text/text-stream.js";
-export { type CellOptions, cellValue, currencyIn, nullText, numberTextOf } from "./values/cell-values.js";
+export { type CellOptions, currencyIn, isNumberType, nullText, numberTextOf } from "./values/cell-values.js";
 export { DatePattern, isoMoment } from "./values/date-pattern.js";
 export { patternsFitting } from "./values/date-values.js";
 export { isFields, jsonTextOf } from "./values/json-text.js";

@@ -199,7 +199,7 @@ export {
 } from "./formats/format.js";
 export { isJoinable, readerFacts, writerFacts } from "./formats/format-facts.js";
 export { type Guess, type GuessOptions, guess, optionsFor } from "./formats/guess.js";
-export { guessCall, withGuessCalls } from "./formats/guess-advice.js";
+export { fieldCall, guessCall, withGuessCalls } from "./formats/guess-advice.js";
 export { type IcebergOptions, iceberg } from "./formats/iceberg.js";
 export { type InArchivesOptions, inArchives } from "./formats/in-archives.js";
 export { areFolderNames, type InFoldersOptions, inFolders } from "./formats/in-folders.js";

@@ -53,7 +53,6 @@ export {
   valueFineTime,
   valueInstance,
   valueNull,
-  valueObject,
   valueRawJson,
   valueShortString,
   valueUndefined,

@@ -100,4 +100,4 @@ export { nestingCalls, readerLines } from "./survey/reader-code.js";
 export { rowTable } from "./survey/row-table.js";
 export { expanded, type FieldGuess, optionsOf, type Survey } from "./survey/survey.js";
 export { surveyInput } from "./survey/survey-input.js";
-export { guessedFields, withTableFields } from "./survey/survey-logged.js";
+export { withTableFields } from "./survey/survey-logged.js";

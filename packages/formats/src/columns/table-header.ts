@@ -79,7 +79,7 @@ function hasTable(rows: readonly (readonly string[])[]): boolean {
   });
 }
 
-function filledCells(row: readonly string[]): number {
+export function filledCells(row: readonly string[]): number {
   return row.filter((cell) => !isBlank(cell)).length;
 }
 

@@ -6,6 +6,7 @@ import {
   finerNanosOf,
   isDateType,
   isExactTime,
+  isNumeric,
   unitsPerMs,
 } from "@fanfold/job";
 
@@ -66,10 +67,6 @@ export function declaredBounds({ type }: ColumnSpec, stored: StoredBounds): Boun
   if (!isNumeric(min) || !isNumeric(max) || !(min <= max)) return undefined;
   if (kind === "number") return numberBounds(type, min, max);
   return kind === "day" || kind === "time" ? timeBounds(type, stored, [Number(min), Number(max)]) : undefined;
-}
-
-function isNumeric(value: unknown): value is number | bigint {
-  return typeof value === "number" || typeof value === "bigint";
 }
 
 function numberBounds(type: string, min: number | bigint, max: number | bigint): Bounds | undefined {

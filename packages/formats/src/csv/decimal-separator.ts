@@ -5,6 +5,7 @@
 
 import { type FieldSpec, isDecimalType } from "@fanfold/job";
 import { isBlank } from "../columns/table-header.js";
+import { isNumberType } from "../values/cell-values.js";
 import { isOpenNumber, isThousands, openShape } from "../values/open-numbers.js";
 import type { CsvStyle } from "./csv-rows.js";
 import { type CsvSample, sampleChars, tryStyle } from "./csv-separator.js";
@@ -86,12 +87,7 @@ function decimalOf(
 }
 
 export function isNumeric(field: FieldSpec | undefined): field is FieldSpec {
-  return (
-    field?.type === "int32" ||
-    field?.type === "number" ||
-    field?.type === "bigint" ||
-    isDecimalType(field?.type ?? "")
-  );
+  return isNumberType(field?.type) || isDecimalType(field?.type ?? "");
 }
 
 /**

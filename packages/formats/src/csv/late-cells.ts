@@ -6,6 +6,7 @@ import {
   type ColumnSpec,
   FanfoldError,
   type FieldSpec,
+  fieldCall,
   type GuessedSpec,
   type GuessOptions,
   guessCall,
@@ -23,6 +24,7 @@ import {
   cellValue,
   currencyIn,
   declaredCellValue,
+  isNumberType,
   nullText,
   numberTextOf,
 } from "../values/cell-values.js";
@@ -141,7 +143,7 @@ export class LateCells {
     warn({
       code: "TYPES_MIXED",
       topic: `late ${name}`,
-      text: `the field ${JSON.stringify(name)} has ${quotedStart(text)}, but is empty in the rows that decide its type; to convert it, use ${call}; to read it as text, use ${declaring({ name }, "string?")}`,
+      text: `the field ${JSON.stringify(name)} has ${quotedStart(text)}, but is empty in the rows that decide its type; to convert it, use ${call}; to read it as text, use ${fieldCall(name, "string?")}`,
     });
   }
 
@@ -151,7 +153,7 @@ export class LateCells {
     const others = isDateType(field.type) ? "dates" : field.type === "boolean" ? "booleans" : numbers;
     const asNumber = advice === "" && others === numbers && /^[\d+-][\d.e]*%?$/i.test(text);
     return problem(
-      `the field ${JSON.stringify(field.name)} is ${quotedStart(text)}, unlike the ${others} in its first rows; ${asNumber ? `if it is a number, use ${declaring(field, "number?")}; ` : advice}to read the field as text, use ${declaring(field, "string?")}`,
+      `the field ${JSON.stringify(field.name)} is ${quotedStart(text)}, unlike the ${others} in its first rows; ${asNumber ? `if it is a number, use ${fieldCall(field.name, "number?")}; ` : advice}to read the field as text, use ${fieldCall(field.name, "string?")}`,
     );
   }
 
@@ -193,10 +195,6 @@ function isAmbiguous(text: string): boolean {
   return isOpenNumber(text.replace(",", "."));
 }
 
-function isNumberType(type: string): boolean {
-  return type === "int32" || type === "number" || type === "bigint";
-}
-
 function tried(text: string, field: FieldSpec, cells: CellOptions): unknown {
   try {
     return cellValue(text, field, cells, refuse);
@@ -206,22 +204,18 @@ function tried(text: string, field: FieldSpec, cells: CellOptions): unknown {
   }
 }
 
-function declaring({ name }: Pick<FieldSpec, "name">, type: string, others: object = {}): string {
-  return guessCall({ fields: { [name]: type }, ...others });
-}
-
 /** Returns the call that gives a field the type of this text; undefined for ordinary text. */
 function typedCall(text: string, name: string, cells: CellOptions, delimiter: string): string | undefined {
-  if (/^(?:true|false)$/i.test(text)) return declaring({ name }, "boolean?");
+  if (/^(?:true|false)$/i.test(text)) return fieldCall(name, "boolean?");
   if (numberTextOf(text.replace(/ ?%$/, ""), cells) !== undefined)
     return codeShape.test(text)
       ? undefined
-      : declaring({ name }, /^-?\d{16,}$/.test(text) ? "bigint?" : "number?");
-  if (delimiter === ";" && /^-?\d+,\d+$/.test(text)) return declaring({ name }, "number?", { decimal: "," });
+      : fieldCall(name, /^-?\d{16,}$/.test(text) ? "bigint?" : "number?");
+  if (delimiter === ";" && /^-?\d+,\d+$/.test(text)) return fieldCall(name, "number?", { decimal: "," });
   const type = text.includes(":") ? "timestamp?" : "date?";
-  if (Number.isFinite(readIso(text))) return declaring({ name }, type);
+  if (Number.isFinite(readIso(text))) return fieldCall(name, type);
   const calls = patternsFitting(text).map((pattern) =>
-    declaring({ name }, type, { dateFormat: { [name]: pattern } }),
+    fieldCall(name, type, { dateFormat: { [name]: pattern } }),
   );
   return calls.join(" or ") || undefined;
 }
@@ -234,7 +228,7 @@ function adviceOn(text: string, field: FieldSpec, sampled: ColumnSpec, cells: Ce
   if (swapped !== undefined && tried(text, { ...field, dateFormat: swapped }, cells) !== refused)
     return `if the ${swapped.startsWith("d") ? "day" : "month"} comes first in all rows, use ${guessCall({ dateFormat: { [field.name]: swapped } })}; `;
   if (!isNumberType(field.type)) return "";
-  if (/^-?\d+$/.test(text)) return `if all are whole numbers, use ${declaring(field, "bigint?")}; `;
+  if (/^-?\d+$/.test(text)) return `if all are whole numbers, use ${fieldCall(field.name, "bigint?")}; `;
   const currency = cells.currency ?? currencyIn(text);
   const decimals =
     sampled.type === "int32" && cells.decimal === undefined ? ([".", ","] as const) : [cells.decimal ?? "."];

@@ -6,6 +6,7 @@ import {
   type ColumnSpec,
   type FanfoldError,
   type FieldSpec,
+  fieldCall,
   type GuessedSpec,
   guessCall,
   isDateType,
@@ -98,7 +99,9 @@ export class GuessedValues {
       return struct;
     }
     if (!leavesOf(part).some((leaf) => isDateType(leaf.type) || leaf.type === "bigint")) return value;
-    throw problem(misfit(value, part.name, `${nested.kind}s with Dates or bigints`, callFor(field, "json?")));
+    throw problem(
+      misfit(value, part.name, `${nested.kind}s with Dates or bigints`, fieldCall(field, "json?")),
+    );
   }
 
   #scalar(value: unknown, part: FieldSpec, field: string, problem: Problem): unknown {
@@ -110,22 +113,22 @@ export class GuessedValues {
       return date;
     }
     if (type === "bigint" && wholeNumberOf(value) === undefined)
-      throw problem(misfit(value, name, "bigints", callFor(field, "json?")));
+      throw problem(misfit(value, name, "bigints", fieldCall(field, "json?")));
     if (typeof value === "bigint" && (type === "int32" || type === "number")) {
       if (type === "number" && isWrittenAsDouble(String(value))) return jsonField(value, part, problem);
-      const call = callFor(field, type === "int32" && name === field ? "bigint?" : "json?");
+      const call = fieldCall(field, type === "int32" && name === field ? "bigint?" : "json?");
       throw problem(misfit(value, name, "numbers, which cannot hold it", call));
     }
     if (typeof value === "string" && (type === "int32" || (type === "number" && !nonFinite.has(value))))
       this.#warn(
         name,
-        `has the text ${shown(value)}, unlike the numbers in its first rows, so + joins them. Convert the values with Number(), and declare the field with ${callFor(field, "json?")}`,
+        `has the text ${shown(value)}, unlike the numbers in its first rows, so + joins them. Convert the values with Number(), and declare the field with ${fieldCall(field, "json?")}`,
       );
     if (type !== "bigint" && !(type === "number" && nonFinite.has(value))) return value;
     if (typeof value === "string")
       this.#warn(
         name,
-        `has the text ${shown(value)}, which is read as a ${type} like the first rows. To keep it as text, use ${callFor(field, "json?")}`,
+        `has the text ${shown(value)}, which is read as a ${type} like the first rows. To keep it as text, use ${fieldCall(field, "json?")}`,
       );
     return jsonField(value, part, problem);
   }
@@ -153,7 +156,7 @@ export class GuessedValues {
     const advice =
       name === field
         ? `To convert the field, use ${guessCall(options)}`
-        : `Declare its parts, or keep all of them as they are with ${callFor(field, "json?")}`;
+        : `Declare its parts, or keep all of them as they are with ${fieldCall(field, "json?")}`;
     // A text is never before or after a Date.
     const code =
       typeof value === "string" && this.#guessed.compared?.includes(field) ? "TYPES_MIXED" : "DATA_UNUSUAL";
@@ -173,10 +176,6 @@ export class GuessedValues {
 /** Bounds the memory for data whose keys are ids. */
 const examinedMax = 1000;
 
-function callFor(field: string, type: string): string {
-  return guessCall({ fields: { [field]: type } });
-}
-
 function shown(value: unknown): string {
   if (typeof value === "string") return quotedStart(value);
   return typeof value === "object" ? jsonTextOf(value).replace(/(?<=^.{60}).+/su, "…") : String(value);
@@ -188,18 +187,16 @@ function misfit(value: unknown, name: string, earlier: string, call: string): st
 
 /** Returns the options that read a field with this text as Dates, if there are any. */
 function dateOptions(text: string, field: string): Fields | undefined {
-  if (Number.isFinite(readIso(text)))
-    return { fields: { [field]: text.includes(":") ? "timestamp?" : "date?" } };
+  const fields = { [field]: text.includes(":") ? "timestamp?" : "date?" };
+  if (Number.isFinite(readIso(text))) return { fields };
   const [pattern] = /\d\D+\d/.test(text) ? patternsFitting(text) : [];
-  return pattern === undefined
-    ? undefined
-    : { fields: { [field]: text.includes(":") ? "timestamp?" : "date?" }, dateFormat: { [field]: pattern } };
+  return pattern === undefined ? undefined : { fields, dateFormat: { [field]: pattern } };
 }
 
 function dateCalls(value: unknown, { name, dateFormat }: FieldSpec, field: string): string {
-  if (typeof value !== "string" || name !== field) return callFor(field, "json?");
+  if (typeof value !== "string" || name !== field) return fieldCall(field, "json?");
   const swapped = dateFormat?.replace(/^([dM])(\W)([dM])\b/, "$3$2$1");
-  const asText = callFor(field, "string?");
+  const asText = fieldCall(field, "string?");
   return swapped !== undefined && patternsFitting(value).includes(swapped)
     ? `${guessCall({ dateFormat: { [field]: swapped } })} if all its dates have this order, or else ${asText}`
     : asText;

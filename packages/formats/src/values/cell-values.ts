@@ -236,6 +236,10 @@ function advice(text: string, field: FieldSpec, { decimal, isDecimalFound }: Cel
   return isNumber ? '; specify the decimal separator: csv({ decimal: "," }) or csv({ decimal: "." })' : "";
 }
 
+export function isNumberType(type: string | undefined): boolean {
+  return type === "int32" || type === "number" || type === "bigint";
+}
+
 export function typeNamed({ type }: Pick<FieldSpec, "type">): string {
   if (type === "int32") return "a 32-bit integer";
   return type === "bigint" ? "a whole number" : `a ${type}`;

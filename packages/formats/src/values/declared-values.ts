@@ -7,7 +7,7 @@ import {
   dateField,
   decimalField,
   type FieldSpec,
-  guessCall,
+  fieldCall,
   isByteArray,
   isDateObject,
   isDateType,
@@ -72,7 +72,7 @@ function typedValue(value: unknown, column: ColumnSpec): unknown {
   const isTooLong = type === "number" && typeof value === "bigint";
   const call =
     column.isInt64 && !/[.[]/.test(column.name) && !column.elements
-      ? `, with ${guessCall({ fields: { [column.name]: "bigint?" } })}`
+      ? `, with ${fieldCall(column.name, "bigint?")}`
       : "";
   const advice = isTooLong
     ? `, which a number cannot hold: declare it as "bigint"${call}`

@@ -6,6 +6,11 @@ export function guessCall(options: Readonly<Record<string, unknown>>): string {
   return `guess(${literal(options)})`;
 }
 
+/** Returns the call that declares one field. */
+export function fieldCall(name: string, type: string, others: object = {}): string {
+  return guessCall({ fields: { [name]: type }, ...others });
+}
+
 /** Matches a call with literal options. Cells and names are quoted, so the first branch passes over them. */
 const calls =
   /(?<![^\s([])"(?:[^"\\\n]|\\.)*"|\b(?:guess|csv|jsonLines|textLines|xlsx)\((\{(?:"(?:[^"\\\n]|\\.)*"|'"'|[^"()\n])*\})\)/g;

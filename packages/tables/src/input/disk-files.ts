@@ -144,7 +144,7 @@ export class DiskFiles {
       try {
         return look();
       } catch (error) {
-        if (path === input || !isVanished(error)) throw error;
+        if (path === input || !isNotFound(error)) throw error;
         return undefined;
       }
     };
@@ -324,7 +324,7 @@ export class DiskFiles {
     for (const name of sortByBytes(folders, String)) {
       await this.#takeTurn();
       await this.#walk(join(path, name.slice(0, -1)), found).catch((error: unknown) =>
-        isVanished(error) ? this.#watchMissing(resolve(real, name)) : Promise.reject(error),
+        isNotFound(error) ? this.#watchMissing(resolve(real, name)) : Promise.reject(error),
       );
     }
   }
@@ -409,7 +409,7 @@ function leadsNowhere(path: string): FanfoldError {
   return new FanfoldError("INPUT_NOT_FOUND", message, { details: { path } });
 }
 
-function isVanished(error: unknown): boolean {
+export function isNotFound(error: unknown): error is FanfoldError {
   return error instanceof FanfoldError && error.code === "INPUT_NOT_FOUND";
 }
 

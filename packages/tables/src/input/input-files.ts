@@ -10,7 +10,7 @@ import { checkIsText, compressionOf } from "@fanfold/formats";
 import { FanfoldError, type Warn, type Warning } from "@fanfold/job";
 import { inTurns, isInStore, mapInParallel, paced, type Steps } from "@fanfold/stores";
 import { sortByBytes } from "./byte-order.js";
-import { DiskFiles } from "./disk-files.js";
+import { DiskFiles, isNotFound } from "./disk-files.js";
 import { isDocumentation } from "./documentation.js";
 import { forgetEarlyListings } from "./early-listings.js";
 import {
@@ -163,10 +163,6 @@ async function* selected(
   }
   const chosen = await selection!.choose([...states.values()]);
   for (const each of all) yield { ...each, paths: each.paths.filter((path) => chosen.has(path)) };
-}
-
-function isNotFound(error: unknown): error is FanfoldError {
-  return error instanceof FanfoldError && error.code === "INPUT_NOT_FOUND";
 }
 
 /** An input may match nothing only because all its names are ignored. */

@@ -3,6 +3,7 @@
 import {
   ColumnNames,
   commentAbove,
+  filledCells,
   findHeader,
   findSeparator,
   firstRowOf,
@@ -67,7 +68,7 @@ export class CsvLayouts {
     if (this.#isTold || rows.length === 0) return [asGiven];
     if (index === 0 && this.#isData(0)) return [this.#unnamed(0)];
     // A column may be called "#", which the reader can take for a comment.
-    if (index > 0 && rows[0]![0] === "#" && filled(rows[0]!) >= Math.max(2, this.#found.width))
+    if (index > 0 && rows[0]![0] === "#" && filledCells(rows[0]!) >= Math.max(2, this.#found.width))
       return [atTop];
     const years = this.#yearsBelowTitle();
     if (years !== undefined) return [{ options: { skip: this.#linesAbove(years) }, notes: [] }];
@@ -88,7 +89,7 @@ export class CsvLayouts {
     const above = rows[index - 1]!;
     // One column may have decimal commas.
     if (index === 1 && width === 2) return undefined;
-    const isTitle = filled(above) < 2 || this.#linesAbove(index) > index;
+    const isTitle = filledCells(above) < 2 || this.#linesAbove(index) > index;
     if (isTitle || !rows[index]!.some(isNumber))
       return this.#isData(index) ? this.#unnamed(index) : this.#below(index);
     if (this.#isData(0)) return undefined;
@@ -207,8 +208,8 @@ export class CsvLayouts {
     const later = new Set(rows.slice(index).map(gapsOf));
     const isRow = (row: Row): boolean =>
       row.length >= width &&
-      filled(row) > 1 &&
-      (later.has(gapsOf(row)) || (index > 2 && width > 3 && filled(row) * 2 > width));
+      filledCells(row) > 1 &&
+      (later.has(gapsOf(row)) || (index > 2 && width > 3 && filledCells(row) * 2 > width));
     return rows.slice(0, index).every(isRow);
   }
 
@@ -225,13 +226,15 @@ export class CsvLayouts {
   /** Finds a header of consecutive years that the reader misses, because one of them has no values. */
   #yearsBelowTitle(): number | undefined {
     const [rows, { index, width }] = [this.#rows, this.#found];
-    const at = rows.findIndex((row) => filled(row) > 2);
+    const at = rows.findIndex((row) => filledCells(row) > 2);
     const yearsIn = (row: Row = []): readonly number[] =>
       row.filter((cell) => /^(?:19|20)\d\d$/.test(cell)).map(Number);
     const years = yearsIn(rows[at]);
     const isRun = years.length > 1 && years.every((year, n) => Math.abs(year - years[0]!) === n);
-    if (at < 1 || at === index || !isRun || filled(rows[0]!.slice(2)) > 0) return undefined;
-    return filled(rows[at]!) >= width - 1 && yearsIn(rows[at + 1]).length * 2 < years.length ? at : undefined;
+    if (at < 1 || at === index || !isRun || filledCells(rows[0]!.slice(2)) > 0) return undefined;
+    return filledCells(rows[at]!) >= width - 1 && yearsIn(rows[at + 1]).length * 2 < years.length
+      ? at
+      : undefined;
   }
 
   #commented(): readonly Layout[] {
@@ -261,10 +264,6 @@ function countsOn(rows: readonly Row[]): boolean {
     codes.length === countedRowsMin &&
     codes.every(([, own, count], n) => own === prefix && Number(count) === Number(first) + n)
   );
-}
-
-function filled(row: Row): number {
-  return row.filter((cell) => cell.trim() !== "").length;
 }
 
 function isNumber(cell: string): boolean {

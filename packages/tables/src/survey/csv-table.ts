@@ -14,7 +14,7 @@ import {
   warnJob,
 } from "@fanfold/job";
 import { CsvLayouts, type Layout } from "./csv-layouts.js";
-import { type Note, warning } from "./notes.js";
+import { muteWarnings, type Note, warning } from "./notes.js";
 import { readerOf, type Sample, sampleLimits, sampleOf } from "./survey.js";
 
 export interface CsvTable extends Layout {
@@ -157,13 +157,13 @@ async function withRightQuotes(
 
 /** Lines cost far less than cells. There may be more of them than rows, because of titles and empty lines. */
 async function hasQuotes({ files, given }: CsvInput): Promise<boolean> {
-  const dropWarnings = collectWarnings();
+  using _ = muteWarnings();
   const call = {
     format: "textLines",
     options: { ...optionsFor("textLines", given), invalid: "replace" },
     fields: [],
   } as const;
-  const { records } = await sampleOf(call, files, 3 * sampleLimits.records).finally(dropWarnings);
+  const { records } = await sampleOf(call, files, 3 * sampleLimits.records);
   return records.some((lines) => lines.some((line) => (line as string).includes('"')));
 }
 

@@ -1,6 +1,6 @@
 /** Reads the first rows of an input for people to look at. */
-import { collectWarnings } from "@fanfold/job";
 import { createRecordSource } from "../kinds/known-tables.js";
+import { muteWarnings } from "./notes.js";
 import { type ReaderCall, readerOf, type Survey } from "./survey.js";
 
 /**
@@ -15,17 +15,13 @@ export async function firstRows(survey: Survey, count: number): Promise<unknown[
   const call: ReaderCall = { ...survey, fields: survey.format === "jsonLines" ? [] : asText };
   const rows: unknown[] = [];
   // Suppress warnings, which the survey has already reported.
-  const dropWarnings = collectWarnings();
-  try {
-    for await (const { records } of createRecordSource(readerOf(call), { isSample: true }).batches({
-      ...(survey.data && { data: survey.data }),
-      ranges: survey.files,
-    })) {
-      for (const record of records.slice(0, count - rows.length)) rows.push(record);
-      if (rows.length === count) break;
-    }
-  } finally {
-    dropWarnings();
+  using _ = muteWarnings();
+  for await (const { records } of createRecordSource(readerOf(call), { isSample: true }).batches({
+    ...(survey.data && { data: survey.data }),
+    ranges: survey.files,
+  })) {
+    for (const record of records.slice(0, count - rows.length)) rows.push(record);
+    if (rows.length === count) break;
   }
   return rows;
 }

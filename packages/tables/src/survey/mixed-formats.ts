@@ -1,7 +1,7 @@
 /** Notices an input whose files need different readers. */
 import { basename, dirname } from "node:path";
 import { beginningOf } from "@fanfold/formats";
-import type { InputRange } from "@fanfold/job";
+import { type InputRange, withoutQuery } from "@fanfold/job";
 import { signatureOf } from "@fanfold/stores";
 import { isDocumentation } from "../input/documentation.js";
 
@@ -32,7 +32,7 @@ export async function mixedFormatsIn(
     const hasGlobs =
       !/^https?:/.test(own[0]!.path) && extensions.every((each) => each !== "" && !others.includes(each));
     const globs = extensions.map((each) => `'${globOf(each, files)}'`);
-    return `${format} (${hasGlobs ? globs.join(" ") : `such as ${withoutQuery(own[0]!)}`})`;
+    return `${format} (${hasGlobs ? globs.join(" ") : `such as ${withoutQuery(own[0]!.path)}`})`;
   });
   return `The input has files of ${formats.length} formats, and a reader reads only one. Pass the files of one format: ${parts.join(", ")}.`;
 }
@@ -59,13 +59,9 @@ async function formatOf(file: InputRange): Promise<string | undefined> {
   return named ?? (jsonStart.test(start.toString()) ? "JSON" : "other text");
 }
 
-export function withoutQuery({ path }: InputRange): string {
-  return path.replace(/^(https?:[^?]*)\?.*/s, "$1");
-}
-
 /** Includes the extension of a compression, as in `.csv.gz`. */
 export function extensionOf(file: InputRange): string {
-  return /\.[a-z]\w*(?:\.(?:gz|zst|bz2))?$/i.exec(basename(withoutQuery(file)))?.[0] ?? "";
+  return /\.[a-z]\w*(?:\.(?:gz|zst|bz2))?$/i.exec(basename(withoutQuery(file.path)))?.[0] ?? "";
 }
 
 function globOf(extension: string, files: readonly InputRange[]): string {

@@ -1,5 +1,5 @@
 /** The notes of a survey. `fanfold schema` prints all of them, and a run shows those that are warnings. */
-import { guessCall, type Warning, type WarningCode } from "@fanfold/job";
+import { collectWarnings, fieldCall, type Warning, type WarningCode } from "@fanfold/job";
 
 /** A remark, or a warning. One that `isRepeated` comes from the listing or a reader, so a run gives it anyway. */
 export type Note = string | (Warning & { readonly isRepeated?: true });
@@ -22,6 +22,11 @@ export function repeated(found: Warning): Note {
   return { ...found, isRepeated: true };
 }
 
+/** Drops the warnings of readers until it is disposed of. */
+export function muteWarnings(): Disposable {
+  return { [Symbol.dispose]: collectWarnings() };
+}
+
 /** Returns a note as a comment, in which a word marks the guesses that the user should check. */
 export function commentOf(note: Note): string {
   return typeof note === "string" ? note : (note.isRepeated ? "" : mark) + note.text;
@@ -29,9 +34,7 @@ export function commentOf(note: Note): string {
 
 /** Returns the advice that keeps a column as text. A nested value has no name, and cannot be declared alone. */
 export function asText(name: string | undefined): string {
-  return name === undefined
-    ? 'declare it as "string"'
-    : `use ${guessCall({ fields: { [name]: "string?" } })}`;
+  return name === undefined ? 'declare it as "string"' : `use ${fieldCall(name, "string?")}`;
 }
 
 /** Returns the note of a field without the mark of a comment. */

@@ -1,7 +1,8 @@
 /** Adds what the headers of the files outside the sample show: further columns, absent ones, and stored types. */
 import { beginningOf, ColumnNames, type FileLook, lookIntoFile, readsAhead } from "@fanfold/formats";
-import { collectWarnings, type InputRange } from "@fanfold/job";
+import type { InputRange } from "@fanfold/job";
 import { mapInParallel, paced } from "@fanfold/stores";
+import { muteWarnings } from "./notes.js";
 import { type FieldGuess, type Findings, fieldNamesOf, readerOf } from "./survey.js";
 
 type Survey = (files: readonly InputRange[]) => Promise<Findings>;
@@ -21,20 +22,16 @@ export async function withOtherFiles(
 ): Promise<Findings> {
   if (others.length === 0 || found.fields.length === 0 || found.format === "jsonLines") return found;
   // The readers of these files will warn themselves.
-  const dropWarnings = collectWarnings();
-  try {
-    const layouts = await layoutsOf(found, others);
-    const headers = [...(found.headers ?? []), ...layouts.values()];
-    if (found.sample !== undefined) return await withColumnsOf(layouts, { ...found, headers }, survey);
-    const all = await survey([...seen, ...layouts.keys()]);
-    return {
-      ...found,
-      headers,
-      fields: all.fields.map((field, index) => keepingValues(found.fields[index], field)),
-    };
-  } finally {
-    dropWarnings();
-  }
+  using _ = muteWarnings();
+  const layouts = await layoutsOf(found, others);
+  const headers = [...(found.headers ?? []), ...layouts.values()];
+  if (found.sample !== undefined) return await withColumnsOf(layouts, { ...found, headers }, survey);
+  const all = await survey([...seen, ...layouts.keys()]);
+  return {
+    ...found,
+    headers,
+    fields: all.fields.map((field, index) => keepingValues(found.fields[index], field)),
+  };
 }
 
 /** Returns the columns of one file for each header. A file that cannot be opened is left to its reader. */

@@ -1,8 +1,8 @@
 /** Proves guessed types by reading the sample with them, so that a wrong guess cannot give a reader that fails. */
 
-import { collectWarnings, FanfoldError, type InputRange } from "@fanfold/job";
+import { FanfoldError, type InputRange } from "@fanfold/job";
 import { fieldOf } from "./cell-types.js";
-import { warning } from "./notes.js";
+import { muteWarnings, warning } from "./notes.js";
 import { type FieldGuess, type Findings, type ReaderCall, sampleOf } from "./survey.js";
 
 /** Widens the fields that the reader refuses. A field that no type fits is left out, with a note. */
@@ -74,13 +74,11 @@ async function refusalOf(
   skipped: ReadonlySet<string>,
 ): Promise<string | undefined> {
   // The survey has already reported the warnings about these files.
-  const dropWarnings = collectWarnings();
+  using _ = muteWarnings();
   try {
     return (await sampleOf(call, files)).malformed.find((error) => !skipped.has(placeOf(error)))?.message;
   } catch (error) {
     if (error instanceof FanfoldError && error.code === "RECORD_MALFORMED") return error.message;
     throw error;
-  } finally {
-    dropWarnings();
   }
 }

@@ -1,7 +1,16 @@
 /** Finds the options and the fields with which `csv()` reads some files. */
 import { setImmediate } from "node:timers/promises";
-import { ColumnNames, currencyIn, fileRecords, numberTextOf, openShape, quotedStart } from "@fanfold/formats";
-import { FanfoldError, type GuessOptions, guessCall, marksOf } from "@fanfold/job";
+import {
+  ColumnNames,
+  currencyIn,
+  fileRecords,
+  isMalformed,
+  isNumberType,
+  numberTextOf,
+  openShape,
+  quotedStart,
+} from "@fanfold/formats";
+import { type GuessOptions, guessCall, marksOf } from "@fanfold/job";
 import { escapeNotes } from "./backslash-escapes.js";
 import { type CellStyle, fieldOf } from "./cell-types.js";
 import { type CsvInput, type CsvTable, csvTableOf } from "./csv-table.js";
@@ -9,7 +18,7 @@ import { dateOrderOf } from "./date-types.js";
 import { type Note, type Noted, noted, warning } from "./notes.js";
 import { ambiguityNote, shownDecimals } from "./number-types.js";
 import { type Findings, fieldNamesOf, readerOf, type TypeGuess } from "./survey.js";
-import { isNumberType, TextColumn } from "./text-column.js";
+import { TextColumn } from "./text-column.js";
 
 /** Returns undefined for text that is more likely no table. */
 export async function surveyCsv(input: CsvInput): Promise<Findings | undefined> {
@@ -161,8 +170,7 @@ async function sampleOn(
     }
   } catch (error) {
     // The run reports such a row, with its place.
-    if (!(error instanceof FanfoldError) || !/^(?:RECORD_MALFORMED|INPUT_ENCODING)$/.test(error.code))
-      throw error;
+    if (!isMalformed(error)) throw error;
   }
   for (const [n, column] of columns.entries())
     column.add(

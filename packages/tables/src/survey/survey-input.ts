@@ -12,6 +12,7 @@ import {
   textLines,
   type Warn,
   WarningList,
+  withoutQuery,
 } from "@fanfold/job";
 import { signatureOf, xmlRecipe } from "@fanfold/stores";
 import type { PlannedFile } from "../input/file-finder.js";
@@ -20,14 +21,8 @@ import { checkManagedTables } from "../input/managed-tables.js";
 import { wholeOf } from "../input/plan-splits.js";
 import { fieldOf, typeOfTexts } from "./cell-types.js";
 import { withGivenFields } from "./given-fields.js";
-import {
-  documentationAmong,
-  jsonStart,
-  mixedFormatsIn,
-  signatureBytes,
-  withoutQuery,
-} from "./mixed-formats.js";
-import { type Note, repeated, warning } from "./notes.js";
+import { documentationAmong, jsonStart, mixedFormatsIn, signatureBytes } from "./mixed-formats.js";
+import { muteWarnings, type Note, repeated, warning } from "./notes.js";
 import { withOtherFiles } from "./other-files.js";
 import { withProvenFields } from "./proven-fields.js";
 import { type FieldGuess, type Findings, type Survey, sampleOf } from "./survey.js";
@@ -140,7 +135,7 @@ async function tableOrFiles(inputs: readonly string[], warn: Warn): Promise<Surv
 }
 
 function omissionNote(docs: readonly InputRange[]): Note {
-  const names = new ColumnNames(docs.map((file) => basename(withoutQuery(file))));
+  const names = new ColumnNames(docs.map((file) => basename(withoutQuery(file.path))));
   return warning(
     "EXTRAS_LEFT_OUT",
     `files that are not data are left out: ${names}. A glob for the others avoids this warning, and a declared reader needs one.`,
@@ -148,17 +143,15 @@ function omissionNote(docs: readonly InputRange[]): Note {
 }
 
 async function isDamaged(file: InputRange, given: GuessOptions): Promise<boolean> {
-  const dropWarnings = collectWarnings();
+  using _ = muteWarnings();
   try {
     const { format } = await surveyFiles([file], given);
     return (
-      /\.(?:parquet|arrow|feather|xlsx)$/i.test(withoutQuery(file)) &&
+      /\.(?:parquet|arrow|feather|xlsx)$/i.test(withoutQuery(file.path)) &&
       !["parquet", "arrow", "xlsx"].includes(format)
     );
   } catch (error) {
     return !(error instanceof FanfoldError) || error.code !== "RECORD_MALFORMED";
-  } finally {
-    dropWarnings();
   }
 }
 
@@ -167,7 +160,8 @@ async function surveyFiles(files: readonly InputRange[], given: GuessOptions): P
   const reader = signatureOf(start)?.reader;
   if (reader !== undefined) return await surveyTable(files, reader === "parquet()" ? "parquet" : "arrow");
   // An encrypted workbook is no zip file, and its reader says so.
-  const isLocked = /\.xls[xm]$/i.test(withoutQuery(files[0]!)) && start.toString("hex", 0, 4) === "d0cf11e0";
+  const isLocked =
+    /\.xls[xm]$/i.test(withoutQuery(files[0]!.path)) && start.toString("hex", 0, 4) === "d0cf11e0";
   if (isLocked || (await zipKindOf(files[0]!, start)) === "workbook")
     return await surveyXlsx(files, optionsFor("xlsx", given));
   return await surveyText(files, given);
@@ -176,7 +170,7 @@ async function surveyFiles(files: readonly InputRange[], given: GuessOptions): P
 async function surveyText(files: readonly InputRange[], given: GuessOptions): Promise<Findings> {
   const options = optionsFor("textLines", given);
   const asLines: Findings = { format: "textLines", options, fields: [], notes: [] };
-  const name = basename(withoutQuery(files[0]!)).replace(/\.(?:gz|zst|bz2)$/i, "");
+  const name = basename(withoutQuery(files[0]!.path)).replace(/\.(?:gz|zst|bz2)$/i, "");
   const format = given.format ?? impliedFormat(given);
   if (format === "textLines") return asLines;
   if (format === "jsonLines") return await surveyJson(files, optionsFor(format, given));

@@ -1,7 +1,7 @@
 /** Finds the fields of JSON records. Only values that are present cost time, however many names there are. */
 
 import { guessedNesting, isFields, listOf } from "@fanfold/formats";
-import { declaredFieldsMax, FanfoldError, guessCall, type InputRange } from "@fanfold/job";
+import { declaredFieldsMax, FanfoldError, fieldCall, guessCall, type InputRange } from "@fanfold/job";
 import { fieldOf } from "./cell-types.js";
 import { type DateOrder, dateOrderOf, dateTypeOf, givenDateTypeOf } from "./date-types.js";
 import { innerRowsNotes } from "./inner-rows.js";
@@ -173,7 +173,7 @@ function typeOfTexts(texts: readonly string[], { order, field, depth }: Context)
   if (guess === undefined || depth === 0) return guess ?? { type: "string" };
   // A dateFormat applies only to the fields of the row.
   if (guess.dateFormat !== undefined || guess.type === "string") return { type: "string" };
-  const advice = `use ${guessCall({ fields: { [field]: "json?" } })}`;
+  const advice = `use ${fieldCall(field, "json?")}`;
   return { ...guess, ...reworded(guess, (text) => text.replace(asText(undefined), () => advice)) };
 }
 

@@ -38,7 +38,7 @@ function fieldOfColumn({
 }
 
 /** Returns the fields that a guess gives these columns. */
-export function guessedFields(columns: readonly LoggedColumn[]): readonly ColumnSpec[] {
+function guessedFields(columns: readonly LoggedColumn[]): readonly ColumnSpec[] {
   const fields = columns.map(fieldOfColumn).map(withDates);
   return declaredColumnsOf(readerOf({ format: "parquet", options: {}, fields }));
 }

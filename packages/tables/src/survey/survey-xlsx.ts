@@ -13,6 +13,7 @@ import {
 import {
   columnTimeOf,
   dayAt,
+  fieldCall,
   guessCall,
   type InputRange,
   isDateObject,
@@ -166,7 +167,7 @@ function guessOf(name: string, tallies: readonly Tally[], rows: number): FieldGu
   if (type !== undefined) return fieldOf(name, { type, ...(dateFormat && { dateFormat }) }, values < rows);
   if (areNumbers && countOf(["int32", "number", "digits", "text"]) === values) {
     const [example = ""] = tallies.flatMap(({ texts }) => [...texts]);
-    const text = `it is read as text, because numbers such as ${quotedStart(example)} are stored as text. To convert them, use ${guessCall({ fields: { [name]: "number?" } })}`;
+    const text = `it is read as text, because numbers such as ${quotedStart(example)} are stored as text. To convert them, use ${fieldCall(name, "number?")}`;
     return { ...asText, ...noted(warning("READ_AS_TEXT", text)) };
   }
   if (countOf(["text"]) * 2 > values) return asText;
@@ -178,7 +179,7 @@ function guessOf(name: string, tallies: readonly Tally[], rows: number): FieldGu
   const reason = nulls.length === 0 ? "its cells have different types" : `it has ${quotedStart(nulls[0]!)}`;
   const advice = mayBeMarks
     ? `If that is a missing value, use ${guessCall({ nulls })}`
-    : `To confirm that, use ${guessCall({ fields: { [name]: asText.type } })}`;
+    : `To confirm that, use ${fieldCall(name, asText.type)}`;
   return { ...asText, ...noted(warning("READ_AS_TEXT", `it is read as text, because ${reason}. ${advice}`)) };
 }
 

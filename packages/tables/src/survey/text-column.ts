@@ -1,5 +1,5 @@
-import { nullText, numberTextOf, patternsFitting } from "@fanfold/formats";
-import { guessCall } from "@fanfold/job";
+import { isNumberType, nullText, numberTextOf, patternsFitting } from "@fanfold/formats";
+import { fieldCall } from "@fanfold/job";
 import { type CellStyle, typeOfTexts } from "./cell-types.js";
 import { timeOf } from "./date-types.js";
 import { asText, noted, warning } from "./notes.js";
@@ -8,10 +8,6 @@ import type { TypeGuess } from "./survey.js";
 
 /** With more distinct words than this, a column is text. */
 const wordsMax = 3;
-
-export function isNumberType(type = ""): boolean {
-  return /^(?:int32|number|bigint)$/.test(type);
-}
 
 /** The sampled cells of one column, sorted into values and missing ones. */
 export class TextColumn {
@@ -85,7 +81,7 @@ export class TextColumn {
     if (!this.#isPercent) return typeOfTexts(this.present, style, this.name, () => this.numberType(style));
     const guess = this.numberType(style);
     if (!isNumberType(guess?.type)) return { type: "string" };
-    const advice = `percentages are read as fractions, so 45% is 0.45; to confirm that, use ${guessCall({ fields: { [this.name]: "number?" } })}; to keep the texts, ${asText(this.name)}`;
+    const advice = `percentages are read as fractions, so 45% is 0.45; to confirm that, use ${fieldCall(this.name, "number?")}; to keep the texts, ${asText(this.name)}`;
     return { type: "number", isPercent: true, ...noted(guess, warning("DATA_UNUSUAL", advice)) };
   }
 

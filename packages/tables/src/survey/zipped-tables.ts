@@ -10,10 +10,11 @@ import {
   inArchives,
   optionsFor,
   textLines,
+  withoutQuery,
 } from "@fanfold/job";
 import { signatureOf } from "@fanfold/stores";
 import { isDocumentation } from "../input/documentation.js";
-import { extensionOf, signatureBytes, withoutQuery } from "./mixed-formats.js";
+import { extensionOf, signatureBytes } from "./mixed-formats.js";
 import { type Note, warning } from "./notes.js";
 
 export interface ZippedTables {
@@ -142,7 +143,7 @@ function checkOneFormat(archive: InputRange, members: readonly MemberRange[]): v
   );
   throw new FanfoldError(
     "INPUT_UNSUPPORTED",
-    `${withoutQuery(archive)} has members of ${globs.size} formats, and a reader reads only one. Choose with ${calls.join(" or ")}`,
+    `${withoutQuery(archive.path)} has members of ${globs.size} formats, and a reader reads only one. Choose with ${calls.join(" or ")}`,
   );
 }
 
@@ -153,7 +154,10 @@ async function noMembers(archive: InputRange, { only, ...limits }: ArchiveSpec):
       ? ""
       : ` To read its largest member, use ${guessCall({ only: exactGlob(largest) })}`;
   const wanted = only === undefined ? "with data" : `that matches ${only.join(", ")}`;
-  return new FanfoldError("INPUT_UNSUPPORTED", `${withoutQuery(archive)} has no member ${wanted}.${advice}`);
+  return new FanfoldError(
+    "INPUT_UNSUPPORTED",
+    `${withoutQuery(archive.path)} has no member ${wanted}.${advice}`,
+  );
 }
 
 function withLimitCall(error: unknown): unknown {
