@@ -58,14 +58,14 @@ describe.skipIf(!hasPostgres)("an upsert of some columns", () => {
 it
   .skipIf(!hasPostgres)
   .each([{}, { fields: { full: "string", short: "string", list: "string[]" } } as const])(
-  "the padding of char(n) is reported: %j",
+  "char(n) is read as PostgreSQL casts it to text: %j",
   async (options) => {
     const warnings = collectWarnings();
-    const query = "SELECT 'abc'::char(3) AS full, 'x'::char(3) AS short, '{y}'::char(2)[] AS list";
-    expect(await rowsOf(postgres({ query, ...options }))).toEqual([
-      { full: "abc", short: "x  ", list: ["y "] },
-    ]);
-    expect(warnings.map((text) => /column (\w+) is padded/.exec(text)?.[1])).toEqual(["short", "list"]);
+    const query = `SELECT 'abc'::char(3) AS full, E' a b\\t'::char(8) AS short, '{y,""}'::char(2)[] AS list`;
+    expect(await rowsOf(postgres({ query, ...options }))).toEqual(
+      await server.query(`SELECT t.full::text, short::text, list::text[] FROM (${query}) t`),
+    );
+    expect(warnings).toEqual([]);
   },
 );
 

@@ -140,8 +140,7 @@ describe.skipIf(!hasPostgres)("a column that is read and written again", () => {
         rows,
       );
       expect(shown(`TABLE ${table}`), declared).toBe(shown(query));
-      const padded = type !== "char(3)" ? [] : declared === "any" ? ["one", "many"] : ["one"];
-      expect(warnings).toEqual(padded.map((name) => expect.stringContaining(`column ${name} is padded`)));
+      expect(warnings).toEqual([]);
     }
   });
 });

@@ -66,14 +66,8 @@ export function columnParser({ id, element, delimiter }: ResolvedType, warn: War
       return (text) => jsonValue(text, onRounded);
     }
     case typeIds.bpchar:
-      return (text) => {
-        if (text.endsWith(" "))
-          warn(
-            "padded",
-            "is padded with blanks, which SQL ignores but a job compares, so keys may not match; to remove them, cast the column to text in a query",
-          );
-        return text;
-      };
+      // SQL ignores the padding, and its cast to text drops it. With it, "x" would match no key and no comparison.
+      return (text) => text.replace(/(?<! ) +$/, "");
     default:
       return parsers.get(id) ?? asText;
   }

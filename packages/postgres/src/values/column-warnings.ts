@@ -13,7 +13,6 @@ const codes = {
   text: "VALUE_CHANGED",
   escapes: "VALUE_CHANGED",
   string: "VALUE_CHANGED",
-  padded: "VALUE_CHANGED",
   bounds: "VALUE_CHANGED",
 } as const;
 
