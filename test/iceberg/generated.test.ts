@@ -20,6 +20,9 @@ const canTest = canTestSpark() && canTestPyiceberg();
 /** Decimals and large integers without `fields`, cause warnings. */
 const quietly = { onWarning: (): void => undefined };
 
+/** Some filters compare a bigint with a number on purpose, because skipping must agree with JavaScript there too. */
+const filtering = { ...quietly, ignoreWarnings: ["BIGINT_AS_NUMBER"] } as const;
+
 const idsOf = (rows: readonly Row[]): number[] =>
   rows.map(({ id }) => Number(id)).sort((one, other) => one - other);
 
@@ -46,7 +49,7 @@ async function expectSameRows(
     expect(await from<Row>(reader).count(quietly), way).toBe(rows.length);
     for (let left = read.length === 0 ? 0 : how === "without fields" ? 6 : 20; left > 0; left--) {
       const source = randomFilter(draws, columns, read);
-      const found = await from<Row>(reader).filter(filterOf(source)).toArray(quietly);
+      const found = await from<Row>(reader).filter(filterOf(source)).toArray(filtering);
       expect
         .soft(canonicalRows(found), `${source} ${way}`)
         .toEqual(canonicalRows(read.filter(filterOf(source))));
@@ -114,7 +117,9 @@ describe.skipIf(!canTest)("a generated table on a disk", () => {
     const draws = new Draws(1);
     const columns = [{ id: 1, name: "id", required: true, type: "long" }];
     const sources = Array.from({ length: 20 }, () => randomFilter(draws, columns, [{ id: 5n }]));
-    const runs = await Promise.allSettled(sources.map((source) => rows.filter(filterOf(source)).toArray()));
+    const runs = await Promise.allSettled(
+      sources.map((source) => rows.filter(filterOf(source)).toArray(filtering)),
+    );
     expect(new Set(runs.map(({ status }) => status))).toEqual(new Set(["fulfilled", "rejected"]));
   });
 });

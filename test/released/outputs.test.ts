@@ -27,7 +27,8 @@ const runs: Readonly<Record<string, SubmitOptions>> = {
   dearest: { inputs: "sales.jsonl" },
   "top-sales": { inputs: "sales.jsonl" },
   cheapest: { inputs: "sales.csv" },
-  "latest-price": { inputs: "lines.csv" },
+  // The job names a column "item" that its rows lack, so the release wrote it empty.
+  "latest-price": { inputs: "lines.csv", ignoreWarnings: ["FIELD_MISSING"] },
   "inverted-index": { inputs: "text" },
   "sort-records": { inputs: "records.bin" },
   "sort-lines": { inputs: "odd.txt" },
@@ -62,7 +63,6 @@ async function publish(name: string, options: SubmitOptions): Promise<Digests> {
   const run = await api.submitJob(join(dir, "jobs", `${name}.ts`), {
     reducers: 3,
     splitBytes: 3_000,
-    failOnWarnings: false,
     ...options,
     inputs: join(dir, "in", String(options.inputs)),
     out,

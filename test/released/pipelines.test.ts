@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { gunzipSync, gzipSync } from "node:zlib";
-import type { LocalCluster, Plan } from "fanfold";
+import type { LocalCluster, Plan, SubmitOptions } from "fanfold";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { sweep } from "../sweeps.js";
 import { type Digests, digestsOf } from "./outputs/digests.js";
@@ -37,6 +37,12 @@ const runs: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "tf-idf": { texts: "books" },
   "top-words": { books: "books" },
   ...Object.fromEntries(seeds.map((seed) => [`random ${seed}`, { a: "a", b: "b" }])),
+};
+
+/** These seeds collect lists after a lost sort, and use up the rounds of a loop. */
+const confirmed: Readonly<Record<string, Pick<SubmitOptions, "ignoreWarnings">>> = {
+  "random 35": { ignoreWarnings: ["ORDER_LOST"] },
+  "random 38": { ignoreWarnings: ["LOOP_UNFINISHED"] },
 };
 
 interface Published {
@@ -87,7 +93,7 @@ async function publish(name: string, recorded: Digests = {}, stored?: Plan): Pro
   const inputs = Object.fromEntries(
     Object.entries(runs[name]!).map(([input, path]) => [input, join(dir, "in", path)]),
   );
-  const options = { inputs, out, params: { seed }, reducers: 2, splitBytes: 3_000, failOnWarnings: false };
+  const options = { inputs, out, params: { seed }, reducers: 2, splitBytes: 3_000, ...confirmed[name] };
   const bundle = await api.bundleJob(join(dir, "jobs", `${file}.ts`));
   const { spec } = await api.prepareRun(bundle, options, { dir, collectRecords: false });
   const plan = stored ?? spec.plan;
