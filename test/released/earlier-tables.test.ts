@@ -38,13 +38,12 @@ it("reads their large numbers as numbers, also after an update, and the same dig
   store(join(dir, "foreign"), files, false);
   const star = '{ sky: "south", far: { metres: [8.1e19 + 16384] } }';
   const append = `inputs: { stars: values([${star}]) }, plan: ({ stars }) => ({ stars: stars.write(inFolders(["sky"], jsonLines())) })`;
-  const withoutSky = "--ignore-warning DATA_LEFT_OUT";
   const read =
     "inputs: { stars: jsonLines() }, plan: ({ stars }) => ({ types: stars.map(({ far }) => typeof far.metres[0]) })";
-  await run(dir, read, `own/stars foreign/stars --out before ${withoutSky}`);
+  await run(dir, read, "own/stars foreign/stars --out before");
   expect(outputLines(join(dir, "before/types")).sort()).toEqual(['"bigint"', '"number"']);
   await run(dir, append, "--out own --mode append");
-  await run(dir, read, `own/stars --out after ${withoutSky}`);
+  await run(dir, read, "own/stars --out after");
   expect(outputLines(join(dir, "after/types"))).toEqual(['"number"', '"number"']);
 });
 

@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
-import { from } from "../../packages/fanfold/dist/index.js";
+import { from, jsonLines, parquet } from "../../packages/fanfold/dist/index.js";
 import { folderOf, read, refusal } from "../formats/guessed-files.js";
 
 const table = "shop,n\nUlm,1\n";
@@ -15,6 +15,20 @@ it("a hidden file stops a run only if it has the extension of the data", async (
   writeFileSync(join(dir, "_b.csv"), table);
   expect(await refusal(dir)).toContain("_b.csv is not read");
 });
+
+it.each([jsonLines, parquet])(
+  "an unread partition column stops only a run that may use it: %o",
+  async (format) => {
+    const dir = folderOf({});
+    mkdirSync(join(dir, "year=2024"));
+    await from([{ n: 1 }, { n: 2 }]).save(join(dir, "year=2024", "a"), format());
+    const rows = from(dir, format<{ n: number; year?: string }>());
+    expect(await rows.count()).toBe(2);
+    expect(await rows.map(({ n }) => String(n)).toArray()).toEqual(["1", "2"]);
+    for (const using of [rows, rows.filter(({ n }) => n > 1), rows.map(({ year }) => year ?? "none")])
+      await expect(using.toArray()).rejects.toThrow('lack "year", which is in the names of its folders');
+  },
+);
 
 it("a glob leaves out the run's own output, unless that alone has the earlier rows", async () => {
   const dir = folderOf({ "a.csv": table, "b.csv": table });

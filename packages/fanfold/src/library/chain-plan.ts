@@ -28,7 +28,7 @@ import type { JobSpec } from "@fanfold/scheduler";
 import { keepingRun, resolveLocation, urlLikeWarnings } from "@fanfold/stores";
 import { guessReader, type SkipLimits, withTableFields } from "@fanfold/tables";
 import { checkBatchWrites } from "../submission/batch-writes.js";
-import { scanOfInput, sourceBytesOf, withConditions } from "../submission/pipeline-spec.js";
+import { scanOfInput, sourceBytesOf, withScans } from "../submission/pipeline-spec.js";
 import { outputPart, withInputMarks } from "../submission/submission.js";
 import { ByteInput } from "./byte-input.js";
 import { namesFile } from "./file-formats.js";
@@ -97,7 +97,7 @@ export async function planChains(
   planWarnings(code.pipeline!, (source) => scanOfInput(plan, source).columns).forEach(warn);
   for (const [n, each] of bytes.entries())
     if (each !== undefined && isReadTwice(plan, n)) await untilAborted(each.store(), signal);
-  const sources = options.skipBadRecords ? given : given.map((source, n) => withConditions(source, n, plan));
+  const sources = withScans(given, plan, Boolean(options.skipBadRecords));
   const spec = withInputMarks({
     name,
     plan,

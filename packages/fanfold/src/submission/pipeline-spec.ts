@@ -70,14 +70,16 @@ export async function pipelinePart(
   };
   const plan = planHere(code, hints, earlier);
   (earlier ? compileAccepted : compile)(pipeline, params).check(plan.digest);
-  const listed = skipsRecords ? sources : sources.map((source, index) => withConditions(source, index, plan));
-  return { name: pipeline.name, plan, ...sources[0]!, sources: listed };
+  return { name: pipeline.name, plan, ...sources[0]!, sources: withScans(sources, plan, skipsRecords) };
 }
 
-/** Adds the filter conditions that decide which files are listed. */
-export function withConditions(source: JobSource, index: number, plan: Plan): JobSource {
-  const where = conditionsOnFiles(source.reader, scanOfInput(plan, index).where);
-  return where.length > 0 ? { ...source, where } : source;
+/** Tells the listing which fields are used and, unless bad records are counted in all files, which files a filter rules out. */
+export function withScans(sources: readonly JobSource[], plan: Plan, skipsRecords: boolean): JobSource[] {
+  return sources.map((source, index) => {
+    const { columns, where: all } = scanOfInput(plan, index);
+    const where = skipsRecords ? [] : conditionsOnFiles(source.reader, all);
+    return { ...source, ...(where.length > 0 && { where }), ...(columns && { columns }) };
+  });
 }
 
 export function scanOfInput({ stages }: Plan, index: number): ScanRequest {

@@ -315,6 +315,7 @@ export const jobSource: SchemaOf<JobSource> = record<JobSource>({
   inputs: list(path, inputsMax),
   reader,
   where: optional(fieldConditions),
+  columns: optional(list(text, readsMax)),
 });
 
 /** The maximum number of further folders, and of sinks. */

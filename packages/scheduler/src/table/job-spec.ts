@@ -18,6 +18,8 @@ export interface JobSource {
   readonly reader: InputSpec;
   /** Files in which no row meets these conditions are left out of the splits. */
   readonly where?: readonly FieldCondition[];
+  /** The fields that the job uses. Absent: all. */
+  readonly columns?: readonly string[];
 }
 
 /** Refers to a job's secrets. They are stored like its code, but encrypted, and are never given to clients. */

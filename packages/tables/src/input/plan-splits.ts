@@ -43,6 +43,7 @@ export interface SplitRequest {
   readonly reader: ReaderSpec;
   /** Partition folders in which no row can meet these conditions are left out. */
   readonly where?: ScanRequest["where"];
+  readonly columns?: ScanRequest["columns"];
   /**
    * The maximum size of a split. The default grows with the input's size, from 4 MiB.
    */
@@ -150,7 +151,7 @@ export async function planSplits(request: SplitRequest): Promise<Split[]> {
     });
   if (reader.kind === "parquet") await checkManagedTables(files, inputs, warn);
   if (isArchived || acceptsAll) return await splitsOfFiles(files, request);
-  const unread = files[0] && (await unreadFoldersWarning(request.reader, inputs, wholeOf(files[0])));
+  const unread = files[0] && (await unreadFoldersWarning(request, wholeOf(files[0])));
   if (unread !== undefined) warn({ code: "DATA_LEFT_OUT", text: unread });
   const splits = await splitsOfFiles(files, request);
   // A guess has looked at all headers, and only tasks can say how to correct it.

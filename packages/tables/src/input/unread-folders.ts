@@ -3,18 +3,21 @@
  */
 
 import { beginningOf, declaredFields, folderValues, lookIntoFile } from "@fanfold/formats";
-import type { InputRange, ReaderSpec } from "@fanfold/job";
+import type { InputRange, ReaderSpec, ScanRequest } from "@fanfold/job";
 import { readerFacts } from "@fanfold/job";
 
 const headBytes = 64 * 1024;
 
 /**
  * Returns a warning if the folders above `file` name columns that the file lacks, and that the job would get
- * with `inFolders`.
+ * with `inFolders` and may use.
  */
 export async function unreadFoldersWarning(
-  reader: ReaderSpec,
-  inputs: readonly string[],
+  {
+    reader,
+    inputs,
+    columns,
+  }: { reader: ReaderSpec; inputs: readonly string[] } & Pick<ScanRequest, "columns">,
   file: InputRange,
 ): Promise<string | undefined> {
   const { kind, folders } = reader;
@@ -24,7 +27,10 @@ export async function unreadFoldersWarning(
   const isNamed = (name: string): boolean =>
     inputs.some((input) => file.path.startsWith(input) && folderValues(`${input}/`).has(name));
   const wanted = [...folderValues(file.path).keys()].filter(
-    (name) => folders?.names.includes(name) !== true && (declared?.includes(name) ?? !isNamed(name)),
+    (name) =>
+      columns?.includes(name) !== false &&
+      folders?.names.includes(name) !== true &&
+      (declared?.includes(name) ?? !isNamed(name)),
   );
   if (wanted.length === 0) return undefined;
   const isInFile = await columnTest(reader, file).catch(() => () => true);

@@ -13,6 +13,7 @@ export interface TableInput<Spec = InputSpec> {
   readonly reader: Spec;
   /** The listing may leave out files in which no row meets these conditions. */
   readonly where?: ScanRequest["where"];
+  readonly columns?: ScanRequest["columns"];
   readonly selection?: SplitRequest["selection"];
   /** Set for an input of `newRows()` in a load. Without it, all rows are read. */
   readonly cursor?: Cursor | undefined;
