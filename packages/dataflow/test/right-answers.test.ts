@@ -162,7 +162,60 @@ describe("rows that several stages need", () => {
     shares: drawn.map(({ lot }, { all }) => lot / all, { all: drawn.total("all", sum("lot")) }),
   });
 
-  it("give a warning if only their values differ, since the result can be right", async () => {
+  type Drawn = Rows<{ n: number; lot: number }>;
+  const whole = (drawn: Drawn, field: "n" | "lot") =>
+    drawn.map((row, { all }) => ({ ...row, all }), { all: drawn.total(field, sum(field)) });
+
+  it.each<[string, number, (drawn: Drawn) => Record<string, Rows<unknown>>]>([
+    [
+      "no stage",
+      0,
+      (drawn) => ({ a: drawn.map(({ n }, { all }) => n / all, { all: drawn.total("n", sum("n")) }) }),
+    ],
+    ["only the later stage", 0, (drawn) => ({ a: whole(drawn, "n") })],
+    [
+      "only the earlier stage",
+      0,
+      (drawn) => ({
+        a: drawn.map(({ n }, { all }) => n * all, {
+          all: drawn.total(
+            "most",
+            max(({ n, lot }) => n + lot),
+          ),
+        }),
+      }),
+    ],
+    ["a total and whole rows", 1, (drawn) => ({ a: whole(drawn, "lot") })],
+    ["the outputs of two stages", 1, (drawn) => ({ a: whole(drawn, "n"), b: drawn })],
+    [
+      "one step in two stages",
+      1,
+      (drawn) => {
+        const lots = drawn.map(({ lot }) => lot);
+        const [all, n] = [lots.total("lots", sum()), drawn.total("n", sum("n"))];
+        return {
+          a: lots.map((lot, side) => lot / side.all, { all }),
+          b: drawn.map((row, side) => row.n / side.n, { n }),
+        };
+      },
+    ],
+  ])("may differ in a field that %s would use, with %i warnings", async (_name, expected, plan) => {
+    const { warnings } = await run(range(300), (rows) => plan(rows.map((n) => ({ n, lot: draw() }))));
+    expect(warnings).toEqual(Array(expected).fill(expect.stringContaining("is not deterministic")));
+  });
+
+  it("give a warning if the stages give the same ids to other rows", async () => {
+    let calls = 0;
+    const rowOf = (n: number) => ({ id: ++calls > 4 ? 3 - n : n, name: n, mail: n });
+    const { warnings } = await run(range(4), (rows) => {
+      const people = rows.map((n) => rowOf(n));
+      const names = people.map(({ id, name }) => [id, name]).total("names", collect());
+      return { both: people.map(({ id, mail }, side) => [mail, id, side.names], { names }) };
+    });
+    expect(warnings).toEqual([expect.stringContaining("is not deterministic")]);
+  });
+
+  it("give a warning if their values differ", async () => {
     const { warnings } = await run(range(300), (rows) => shares(rows.map((n) => ({ n, lot: draw() }))));
     expect(warnings).toEqual([expect.stringMatching(/is not deterministic.*Add persist\(\)/)]);
   });

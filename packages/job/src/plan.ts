@@ -119,6 +119,8 @@ export interface StageSteps {
    * are not deterministic. If this stage stores the rows of a listed step, only the fallback computes them twice.
    */
   readonly compares?: readonly number[];
+  /** Steps of `compares` whose stages must agree only in these fields. */
+  readonly shares?: readonly { readonly step: number; readonly fields: readonly string[] }[];
   /**
    * Steps whose functions may look up rows by identity in a helper, and so get the original rows instead of
    * copies.

@@ -34,6 +34,8 @@ export interface Decisions {
    * fails if the digests differ.
    */
   readonly compared: ReadonlySet<number>;
+  /** Maps a compared step to the only fields in which its stages must agree. */
+  readonly shared: ReadonlyMap<number, readonly string[]>;
   /** Maps the index of a stage in `Layout.drafts` to the ways in which its large partitions may be split among tasks. */
   readonly split: ReadonlyMap<number, Pick<Stage, "cut" | "cutIntoFiles">>;
 }
@@ -51,5 +53,6 @@ export const noDecisions: Decisions = {
   joins: new Map(),
   stored: new Set(),
   compared: new Set(),
+  shared: new Map(),
   split: new Map(),
 };

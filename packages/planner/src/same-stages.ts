@@ -56,7 +56,7 @@ export function stagesWithOtherShuffles(
 
 /**
  * Returns a text that is equal for two versions of a stage if they write the same data. It omits `needs`, `round`, `cutIntoFiles`, `combines`,
- * `coalesces`, `within`, `reads`, `paths`, `early`, `parses`, `where`, `compares`, `lends`, `repeats`, `keepsRows` and `sparesCalls`, which do not affect that data.
+ * `coalesces`, `within`, `reads`, `paths`, `early`, `parses`, `where`, `compares`, `shares`, `lends`, `repeats`, `keepsRows` and `sparesCalls`, which do not affect that data.
  * It also omits the limit of a sample, and the fields in shuffles, which
  * `stagesWithOtherShuffles` compares.
  */

@@ -11,7 +11,7 @@ import {
   wholeHasher,
 } from "@fanfold/job";
 import { fieldsWithConstants, needsIdentity } from "@fanfold/planner";
-import { ValueEncoder } from "@fanfold/records";
+import { isPlainPrototype, ValueEncoder } from "@fanfold/records";
 import type { Place } from "../codegen/operator.js";
 import { compiled, type Operator } from "../codegen/row-code.js";
 import type { EmitFunction } from "../program/emitter.js";
@@ -78,23 +78,28 @@ function isTree(value: unknown, seen: Set<object>): boolean {
 /** Reports the number of a step's rows and the sum of their hashes, to be compared with those of other stages. */
 export function digesting(
   next: Operator,
-  label: { readonly id: number; readonly step: string },
+  {
+    id,
+    step,
+    fields,
+  }: { readonly id: number; readonly step: string; readonly fields: readonly string[] | undefined },
   { observer, trial, skipped }: RunningTask,
 ): Operator {
-  let [rows, digest] = [0, 0];
+  let [rows, digest, shared] = [0, 0, 0];
   observer.atEnd(() => {
-    const { step, id } = label;
     observer.add({ type: "rows", step, id }, rows);
     observer.add({ type: "digest", step, id }, digest >>> 0);
+    if (fields) observer.add({ type: "shared", step, id, fields: JSON.stringify(fields) }, shared >>> 0);
     if (skipped.hash !== 0) observer.add({ type: "skips", step, id }, skipped.hash >>> 0);
   });
-  const count: EmitFunction = (_key, hash) => {
+  const count: EmitFunction = (ofFields, hash) => {
     rows += 1;
+    shared = (shared + (ofFields as number)) | 0;
     digest = (digest + (hash as number)) | 0;
   };
   // A very large object is hashed only once, because it may be a table that all rows refer to.
   const [add, hashOf] = [trial?.emitterTo(count, () => undefined) ?? count, wholeHasher(0, undefined, true)];
-  const see = (row: unknown): void => add(null, hashOf(row));
+  const see = (row: unknown): void => add(fields ? hashOf(partsOf(row, fields)) : 0, hashOf(row));
   const { push } = compiled(next);
   return {
     push(row) {
@@ -106,4 +111,12 @@ export function digesting(
       code.pass(next, row);
     },
   };
+}
+
+/** A getter or a `toJSON()` may make a field from any other, so only a plain row is reduced to its fields. */
+function partsOf(row: unknown, fields: readonly string[]): unknown {
+  if (!isObject(row) || !isPlainPrototype(Object.getPrototypeOf(row)) || Object.hasOwn(row, "toJSON"))
+    return row;
+  // The prototype of a reader's rows would report the read of an absent field.
+  return fields.map((name) => Object.hasOwn(row, name) && [Reflect.get(row, name)]);
 }

@@ -209,7 +209,9 @@ export class StageChain {
     if (parsed !== undefined) return parsingLines(parsed.keeps, next);
     const isCompared =
       stage.compares?.includes(id) && !stage.exchanges.some(({ of, isStored }) => isStored && of === id);
-    return compiled(isCompared ? digesting(next, { id, step: this.#labelOf(id) }, this.#task) : next);
+    if (!isCompared) return compiled(next);
+    const fields = stage.shares?.find(({ step }) => step === id)?.fields;
+    return compiled(digesting(next, { id, step: this.#labelOf(id), fields }, this.#task));
   }
 
   #writerOf(exchange: StepExchange, emit: EmitFunction): Consumer {

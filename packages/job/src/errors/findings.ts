@@ -75,6 +75,8 @@ export type Observation = { readonly step: string } & (
   | (Lack & { readonly type: "without"; readonly isPartial?: true })
   /** For rows that another stage computes too: their count, the sum of their hashes, and that of the skipped records. */
   | { readonly type: "rows" | DigestType | "skips"; readonly id: number }
+  /** The sum of the hashes of some `fields` of those rows. If two stages agree on it, other differences are harmless. */
+  | { readonly type: "shared"; readonly id: number; readonly fields: string }
 );
 
 /** How often each observation was made, keyed by the observation's JSON text. */
@@ -104,7 +106,6 @@ export function warningsOfStage(
   others: () => readonly ObservedStage[],
   hasSkips: boolean,
 ): readonly Warning[] {
-  // The rows may differ only in a field that one of the stages ignores, so the result can be right.
   const differing = digestTypes(hasSkips).flatMap((type) => differingStep(stage, others, type) ?? []);
   const changed = differing.slice(0, 1).map(notDeterministic);
   const nulls = countedOf(stage, "nullMatches").map(
@@ -153,11 +154,17 @@ function differingStep(
     const differing = own.find(
       ({ id, count }) =>
         theirs.some((each) => each.id === id && differ(each.count, count)) &&
-        !differ(skipsOf(stage, id), skipsOf(other, id)),
+        !differ(skipsOf(stage, id), skipsOf(other, id)) &&
+        !(type === "digest" && agreeOnShared(stage, other, id)),
     );
     if (differing !== undefined) return differing.step;
   }
   return undefined;
+}
+
+function agreeOnShared(stage: ObservedStage, other: ObservedStage, id: number): boolean {
+  const [own, theirs] = [stage, other].map((each) => countedOf(each, "shared").find((sum) => sum.id === id));
+  return own !== undefined && own.fields === theirs?.fields && !differ(own.count, theirs.count);
 }
 
 /** Each task sums its hashes in 32 bits. */

@@ -1,5 +1,7 @@
 import { cannot } from "../effects/effects.js";
+import { unionOf } from "../source/function-fields.js";
 import { Layout } from "../stages/layout.js";
+import { canList, type Uses, usesOf } from "./prune-fields.js";
 import type { Rule } from "./rule.js";
 
 /**
@@ -26,6 +28,25 @@ export const compareRecomputed: Rule = {
     }
     const isFork = (id: number): boolean =>
       layout.stagesOf(id).length > 1 && layout.onlyFollowerOf(id) === undefined;
-    return { compared: new Set([...decided.compared, ...[...unproven].filter(isFork)]) };
+    const forks = [...unproven].filter(isFork);
+    const takers = Map.groupBy(forks.length === 0 ? [] : usesOf(graph, decided).takers, ({ of }) => of);
+    const shared = new Map<number, readonly string[]>();
+    for (const id of forks) {
+      const fields = sharedFields(takers.get(id) ?? [], layout);
+      if (fields !== undefined) shared.set(id, fields);
+    }
+    return { compared: new Set([...decided.compared, ...forks]), shared };
   },
 };
+
+/**
+ * Returns the fields that all takers but the widest use. If the stages agree on those, the result is as if every
+ * taker had got the rows of the widest. The fields that they have in common would not do: an id may go to other rows.
+ */
+function sharedFields(takers: Uses["takers"], layout: Layout): readonly string[] | undefined {
+  const [, ...others] = takers
+    .flatMap((taker) => (layout.stagesOf(taker.by ?? -1).length > 1 ? [taker, taker] : [taker]))
+    .sort((a, b) => (b.fields?.size ?? Number.MAX_VALUE) - (a.fields?.size ?? Number.MAX_VALUE));
+  const fields = others.length > 0 ? unionOf(...others.map(({ fields }) => fields)) : undefined;
+  return fields && canList([...fields]) ? [...fields].sort() : undefined;
+}

@@ -46,6 +46,8 @@ export interface Uses {
   /** The paths that are used of each input, unless its rows are needed whole. */
   readonly inputs: ReadonlyMap<number, readonly FieldPath[]>;
   readonly joins: ReadonlyMap<number, JoinFields>;
+  /** The fields that each step or output takes of the rows `of`. */
+  readonly takers: readonly { readonly of: number; readonly by?: number; readonly fields?: Fields }[];
 }
 
 /** @param end a step whose rows count as unused, because they carry their whole line up to it */
@@ -54,7 +56,9 @@ export function usesOf(graph: StepGraph, decided: Decisions, end?: number): Uses
   const shapes = shapesOf(graph);
   const wanted = new Map<number, Fields>(pipeline.outputs.map(({ of }) => [of, undefined]));
   const nested = new Map<number, readonly FieldPath[]>();
-  const want = (id: number, fields: Fields, parts: readonly FieldPath[] = []): void => {
+  const takers: Uses["takers"][number][] = pipeline.outputs.map(({ of }) => ({ of }));
+  const want = (id: number, by: number, fields: Fields, parts: readonly FieldPath[] = []): void => {
+    takers.push({ of: id, by, fields });
     wanted.set(id, wanted.has(id) ? unionOf(wanted.get(id), fields) : fields);
     nested.set(id, outermost([...(nested.get(id) ?? []), ...withFields(parts, fields)]));
   };
@@ -70,10 +74,10 @@ export function usesOf(graph: StepGraph, decided: Decisions, end?: number): Uses
     if (step.type === "joinOn") {
       const carried = carriedBy(step, own, shapes, fieldsOfCondition(step, top));
       if (carried !== undefined) joins.set(id, carried);
-      want(step.of, carried && new Set([...carried[0], ...step.left]));
+      want(step.of, id, carried && new Set([...carried[0], ...step.left]));
       const right = isFilter(step.kind) && step.where === undefined ? [] : carried?.[1];
-      want(step.other, right && new Set([...right, ...step.right]));
-    } else if (step.type === "input" && step.withPath) want(step.source, undefined);
+      want(step.other, id, right && new Set([...right, ...step.right]));
+    } else if (step.type === "input" && step.withPath) want(step.source, id, undefined);
     else if (step.type === "input") {
       if (own !== undefined) inputs.set(id, parts);
     } else {
@@ -87,10 +91,10 @@ export function usesOf(graph: StepGraph, decided: Decisions, end?: number): Uses
       const place = { id, steps, decided, top, isInInputOrder: isInOrder };
       const fields = staysWhole ? undefined : kind.uses?.(step, own, place);
       const deep = fields && kind.paths?.(step, parts, top);
-      for (const input of sources) want(input, fields, deep);
+      for (const input of sources) want(input, id, fields, deep);
     }
   }
-  return { inputs, joins };
+  return { inputs, joins, takers };
 }
 
 /**

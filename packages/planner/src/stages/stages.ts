@@ -194,8 +194,20 @@ class StageList {
 
   #stepsOf(draft: Draft): StageSteps {
     const { head, isStored, exchanges, outputs, within } = draft;
-    const { merges, broadcasts, compared, folded, inPlace, joins, reads, paths, early, parses, where } =
-      this.#decided;
+    const {
+      merges,
+      broadcasts,
+      compared,
+      folded,
+      inPlace,
+      joins,
+      reads,
+      paths,
+      early,
+      parses,
+      shared,
+      where,
+    } = this.#decided;
     const firsts = new Set([...folded.values()].map(([first]) => first));
     const needs = this.#layout.needs[head];
     const folds =
@@ -215,6 +227,9 @@ class StageList {
         parses.has(step) ? [{ step, keeps: parses.get(step)! }] : [],
       ),
       compares: within.filter((id) => compared.has(id)).slice(-comparesMax),
+      shares: within
+        .flatMap((step) => (shared.has(step) ? [{ step, fields: shared.get(step)! }] : []))
+        .slice(-comparesMax),
       lends: within.filter((id) => this.#mayLookUpRows(id, within)),
       repeats: within.filter((id) => this.#isRepeated(id, draft)),
     };
@@ -274,7 +289,7 @@ function sampleOf(
   sparesCalls: boolean,
 ): Stage {
   const { id, input } = stage;
-  const { compares: _compares, keepsRows: _keepsRows, ...steps } = stage.steps!;
+  const { compares: _compares, shares: _shares, keepsRows: _keepsRows, ...steps } = stage.steps!;
   // Stored and repartitioned rows keep their order, so their first partitions are no random sample, unless they are groups.
   const readsAll = steps.isStored ? kindOf(head).aggregators === undefined : head.type === "repartition";
   const sampled: StageInput =

@@ -222,6 +222,12 @@ const stageSteps: SchemaOf<StageSteps> = record<StageSteps>({
     ),
   ),
   compares: optional(list(whole, readsMax)),
+  shares: optional(
+    list(
+      record<NonNullable<StageSteps["shares"]>[number]>({ step: whole, fields: list(text, readsMax) }),
+      readsMax,
+    ),
+  ),
   inPlace: optional(list(whole)),
   lends: optional(list(whole)),
   repeats: optional(list(whole)),
