@@ -20,8 +20,8 @@ const canTest = canTestSpark() && canTestPyiceberg();
 /** Decimals and large integers without `fields`, cause warnings. */
 const quietly = { onWarning: (): void => undefined };
 
-/** Some filters compare a bigint with a number on purpose, because skipping must agree with JavaScript there too. */
-const filtering = { ...quietly, ignoreWarnings: ["BIGINT_AS_NUMBER"] } as const;
+/** Some filters compare a bigint or a decimal with a number on purpose, because skipping must agree with JavaScript there too. */
+const filtering = { ...quietly, ignoreWarnings: ["BIGINT_AS_NUMBER", "TYPES_MIXED"] } as const;
 
 const idsOf = (rows: readonly Row[]): number[] =>
   rows.map(({ id }) => Number(id)).sort((one, other) => one - other);
