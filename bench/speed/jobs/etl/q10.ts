@@ -1,4 +1,4 @@
-/** Parquet to JSON lines, where a bigint is a string. */
+/** Parquet to JSON lines. */
 import { jsonLines } from "fanfold";
 import { ordersIn } from "./tables.js";
 

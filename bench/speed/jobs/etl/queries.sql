@@ -8,6 +8,6 @@ SELECT *, sum(total) OVER (PARTITION BY customer_id ORDER BY ordered_at ROWS UNB
 SELECT * FROM (SELECT *, quantity * price * (1 - coalesce(discount, 0)) AS total FROM orders) ORDER BY ordered_at;
 SELECT * FROM (SELECT *, quantity * price * (1 - coalesce(discount, 0)) AS total FROM orders) JOIN customers USING (customer_id);
 SELECT * FROM (SELECT *, quantity * price * (1 - coalesce(discount, 0)) AS total FROM nested) ORDER BY ordered_at;
-/* format: jsonl */ SELECT * EXCLUDE (order_id), CAST(order_id AS STRING) AS order_id FROM (SELECT *, quantity * price * (1 - coalesce(discount, 0)) AS total FROM orders);
+/* format: jsonl */ SELECT * FROM (SELECT *, quantity * price * (1 - coalesce(discount, 0)) AS total FROM orders);
 SELECT * FROM (SELECT *, quantity * price * (1 - coalesce(discount, 0)) AS total FROM exported);
 SELECT * FROM (SELECT *, quantity * price * (1 - coalesce(discount, 0)) AS total FROM wide) ORDER BY ordered_at;
