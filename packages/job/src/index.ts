@@ -206,6 +206,8 @@ export { areFolderNames, type InFoldersOptions, inFolders } from "./formats/in-f
 export { type IsoSyntax, parseIso } from "./formats/iso-date.js";
 export { type JsonLinesOptions, jsonLines } from "./formats/json-lines.js";
 export {
+  type CombineRule,
+  type CombineRules,
   deletionProblem,
   type MergeCounts,
   type MergeMode,
@@ -263,6 +265,7 @@ export {
 } from "./formats/schema.js";
 export { type SkippedInput, skippedSyncWarning, syncMayDelete } from "./formats/skipped-input.js";
 export * from "./formats/table-facts.js";
+export type { TableWriteOptions } from "./formats/table-options.js";
 export {
   textLines,
   type WholeFile,

@@ -3,7 +3,7 @@
 import type { OutputMark } from "./basis.js";
 import type { ExactTimeType } from "./formats/exact-types.js";
 import type { SourceContext, SourceSpec } from "./formats/format.js";
-import type { MergeCounts } from "./formats/merge-options.js";
+import type { CombineRules, MergeCounts } from "./formats/merge-options.js";
 import type { SkippedInput } from "./formats/skipped-input.js";
 import type { MarkStep } from "./marks.js";
 import { upgradeExtension } from "./upgrade-sinks.js";
@@ -118,6 +118,7 @@ export interface SinkExtension {
         readonly deleteIf?: string | undefined;
         readonly within?: string | readonly string[] | undefined;
         readonly wholeGroups?: boolean | undefined;
+        readonly combine?: CombineRules | undefined;
       }
     | undefined;
   /** Set if rows are merged by key, so that a repeat adds none. */

@@ -20,7 +20,8 @@ export function outputEffectsIn(
       isWrittenByCalls ? ["adds", "writesEarly"] : effectsOfFiles(writer, options),
     ),
     ...Object.values(sinks).flatMap((sink): OutputEffect[] => {
-      const { replacesAll, isKeyed } = extensionOf(sink) ?? {};
+      const { replacesAll, isKeyed, upsert } = extensionOf(sink) ?? {};
+      if (upsert?.combine) return ["adds"];
       return replacesAll ? ["replacesAll"] : isKeyed || options.partition ? [] : ["adds"];
     }),
   ]);
@@ -37,7 +38,7 @@ export function outputEffectsIn(
 function effectsOfFiles(writer: WriterSpec | undefined, { mode }: OutputOptions): OutputEffect[] {
   const upsert = writer?.table?.upsert;
   if (mode === undefined || (upsert?.mode === "sync" && upsert.within === undefined)) return ["replacesAll"];
-  if (upsert !== undefined) return [];
+  if (upsert !== undefined) return upsert.combine ? ["adds"] : [];
   if (mode === "append") return ["adds"];
   return writer?.folders === undefined && !isInCatalog(writer) ? ["replacesAll"] : [];
 }

@@ -44,10 +44,11 @@ export function outputTablesOf(
       "JOB_INVALID",
       `${kind}() must be the only file output of a job. A pipeline can write several tables.`,
     );
-  for (const upsert of outputs.flatMap(({ writer }) => writer?.table?.upsert ?? [])) {
-    checkUpsert(upsert, job !== undefined, given);
+  for (const { kind, upsert } of outputs.flatMap(({ writer }) => writer?.table ?? [])) {
+    if (upsert === undefined) continue;
+    checkUpsert(kind, upsert, { ...given, isJob: job !== undefined });
     if (upsert.mode === "sync" && upsert.within === undefined && isLoad(sources))
-      throw new FanfoldError("JOB_INVALID", `delta(): ${syncOfNewFilesProblem}.`);
+      throw new FanfoldError("JOB_INVALID", `${kind}(): ${syncOfNewFilesProblem}.`);
   }
   const listed = outputs.find(({ writer }) => isInCatalog(writer))?.writer?.table?.kind;
   if (listed !== undefined && given.incremental === true)
@@ -74,12 +75,16 @@ function isLoad(sources: Compiled["sources"]): boolean {
   return sources.some(({ reader }) => isLoadedOnce(reader));
 }
 
-function checkUpsert(upsert: UpsertSpec, isJob: boolean, { mode, incremental }: Given): void {
+function checkUpsert(
+  kind: string,
+  upsert: UpsertSpec,
+  { mode, incremental, isJob }: Given & { isJob: boolean },
+): void {
   const option = upsert.mode ?? "upsert";
   if (isJob)
     throw new FanfoldError(
       "JOB_INVALID",
-      `delta() with ${option} adds stages to a plan, so it needs a pipeline: use definePipeline() and write().`,
+      `${kind}() with ${option} adds stages to a plan, so it needs a pipeline: use definePipeline() and write().`,
     );
   const instead =
     option === "sync"
@@ -88,7 +93,28 @@ function checkUpsert(upsert: UpsertSpec, isJob: boolean, { mode, incremental }: 
   if (mode === "replace-partitions" || incremental === true)
     throw new FanfoldError(
       "USAGE",
-      `delta() with ${option} cannot be used with ${incremental ? "--incremental; to read only new files, use newFiles()" : withFlags`--mode replace-partitions; ${instead}`}.`,
+      `${kind}() with ${option} cannot be used with ${incremental ? "--incremental; to read only new files, use newFiles()" : withFlags`--mode replace-partitions; ${instead}`}.`,
+    );
+}
+
+/** @throws `USAGE` if a repeat of the run would add its rows to the stored totals again */
+export function checkCombining(
+  { pipeline, sinks }: Compiled,
+  { loading, once, mode, force }: OutputOptions,
+): void {
+  const combines =
+    Object.values(sinks).some((sink) => extensionOf(sink)?.upsert?.combine) ||
+    (mode === "append" && !force && pipeline?.outputs.some(({ writer }) => writer.table?.upsert?.combine));
+  if (!combines) return;
+  if ((loading ?? once) === undefined)
+    throw new FanfoldError(
+      "USAGE",
+      withFlags`combine would add the rows again if the run were repeated. Read the input with newFiles() or newRows(), or give the run a key with --once.`,
+    );
+  if (loading?.reload.length)
+    throw new FanfoldError(
+      "USAGE",
+      withFlags`--reload would add a file's rows to the totals of combine a second time. Load all files into a new table.`,
     );
 }
 

@@ -56,7 +56,7 @@ import { type GivenRecords, onlyRecords, type RecordInputs, recordInputsOf } fro
 import { withGroupedInputs } from "./grouped-inputs.js";
 import { withMappedStacks } from "./mapped-stacks.js";
 import { outputEffectsIn } from "./output-effects.js";
-import { loadingOf, outputTablesOf } from "./output-tables.js";
+import { checkCombining, loadingOf, outputTablesOf } from "./output-tables.js";
 import { pipelinePart, scanOfInput } from "./pipeline-spec.js";
 import { identityOf } from "./run-identity.js";
 import type { SecretOptions } from "./secret-options.js";
@@ -167,7 +167,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
   const resolved = await resolveParams(definition, params);
   checkOutput(options);
   const code = await withMappedStacks(() => compilerOf(place)(definition, resolved));
-  const output = outputPart(code, options);
+  const output = outputPart(code, options, place.isRepeated);
   const records = await recordInputsOf(definition, place.records, place);
   const common = {
     bundle: bundle.digest,
@@ -262,7 +262,7 @@ export function withInputMarks(spec: JobSpec): JobSpec {
 }
 
 /** Returns the options of a spec that say how its outputs are written. @throws `USAGE`, `JOB_INVALID` */
-export function outputPart(code: Compiled, options: SubmitOptions): OutputOptions {
+export function outputPart(code: Compiled, options: SubmitOptions, isRepeated = false): OutputOptions {
   checkNamesOfFiles(code, options);
   const output = {
     force: options.force ?? false,
@@ -270,7 +270,10 @@ export function outputPart(code: Compiled, options: SubmitOptions): OutputOption
     ...outputTablesOf(code, options),
     ...loadingOf(code, options),
   };
-  return { ...output, ...identityOf(code, { ...options, ...output }) };
+  const all = { ...output, ...identityOf(code, { ...options, ...output }) };
+  // The leader gives each run of an appending schedule its key.
+  if (!(isRepeated && all.mode === "append")) checkCombining(code, all);
+  return all;
 }
 
 function needsOut(): FanfoldError {

@@ -8,6 +8,7 @@ import type { Warn } from "../warning-list.js";
 import type { CompressionOption } from "./compression.js";
 import type { CsvReaderSpec, CsvWriterSpec, NullMarks } from "./csv-spec.js";
 import type { DateColumns } from "./date-format.js";
+import type { CombineRules } from "./merge-options.js";
 import type { MessageFormat } from "./messages.js";
 import type { ColumnSpec, FieldSpec } from "./schema.js";
 
@@ -386,5 +387,6 @@ export interface UpsertSpec {
   /** A single column is a string, which the digests of stored plans fix. */
   readonly newer?: string | readonly string[];
   readonly wholeGroups?: true;
+  readonly combine?: CombineRules;
   readonly deleteIf?: string;
 }

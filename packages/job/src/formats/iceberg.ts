@@ -4,8 +4,9 @@ import { formatInvalid } from "./format-invalid.js";
 import { withLeaves } from "./nested-values.js";
 import { type AnyRow, type ColumnRecord, columnSpecs, type NestedColumns } from "./schema.js";
 import { catalogScheme } from "./table-facts.js";
+import { type TableWriteOptions, tableWriteNames, tableWriteSpec } from "./table-options.js";
 
-export interface IcebergOptions {
+export interface IcebergOptions<F extends NestedColumns = NestedColumns> extends TableWriteOptions<F> {
   /** The table's name in the catalog, with its namespace: `shop.orders`. Without it, the input's path is a metadata file. */
   readonly table?: string | undefined;
   /** Reading: the id of a snapshot, or the name of a tag or branch. Default: the current snapshot when the job starts. */
@@ -22,11 +23,13 @@ const optionNames: OptionNames<IcebergOptions & { readonly fields: NestedColumns
   fields: ["columns", "schema"],
   snapshot: ["snapshotId", "version", "branch", "tag"],
   partitionBy: ["partitionedBy", "partitionColumns"],
+  ...tableWriteNames,
 };
 
 /**
  * Reads or writes an Apache Iceberg table. All tasks read one snapshot. Writing needs `table` and `fields`, and adds one snapshot:
- * to a new table by default, or as `--mode` or `--force` says. The REST catalog is set in the workers' environment:
+ * to a new table by default, or as `--mode` or `--force` says. With `upsert`, `update` or `sync`, the rows are merged by key.
+ * The REST catalog is set in the workers' environment:
  * `ICEBERG_CATALOG_URL`, `ICEBERG_WAREHOUSE`, `ICEBERG_TOKEN` and so on.
  *
  * @throws `INPUT_UNSUPPORTED` or `OUTPUT_UNWRITABLE` for a table with a feature that Fanfold lacks; `OUTPUT_EXISTS` for one with other
@@ -35,7 +38,7 @@ const optionNames: OptionNames<IcebergOptions & { readonly fields: NestedColumns
  * iceberg({ table: "shop.daily", fields: { day: "date", shop: "string", revenue: "number" }, partitionBy: ["day"] })
  */
 export function iceberg<const F extends NestedColumns>(
-  options: IcebergOptions & { readonly table: string; readonly fields: F },
+  options: IcebergOptions<NoInfer<F>> & { readonly table: string; readonly fields: F },
 ): Reader<ColumnRecord<F>> & Writer & { readonly paths: readonly string[] };
 export function iceberg<const F extends NestedColumns>(
   options: IcebergOptions & { readonly fields: F },
@@ -48,12 +51,6 @@ export function iceberg(
   options: IcebergOptions & { readonly fields?: NestedColumns | undefined } = {},
 ): Reader<unknown> {
   checkOptions("iceberg", options, optionNames);
-  const merge = ["upsert", "update", "sync"].find((option) => Reflect.get(options, option) !== undefined);
-  // Ignoring it would append the keys a second time.
-  if (merge !== undefined)
-    throw formatInvalid(
-      `iceberg: it cannot merge rows, so it has no option ${merge}. Only delta() and postgresSink() do`,
-    );
   const { table: name, snapshot, partitionBy } = options;
   if (name !== undefined && (typeof name !== "string" || !/^[^.\p{Cc}]+(?:\.[^.\p{Cc}]+)+$/u.test(name)))
     throw formatInvalid('iceberg: table must be a namespace and a name, such as "shop.orders"');
@@ -77,7 +74,13 @@ export function iceberg(
     writer: {
       kind: "parquet",
       ...(written && { fields: written }),
-      table: { kind: "iceberg", ...(name && { name }), ...(partitionBy && { partitionBy }), ...read },
+      table: {
+        kind: "iceberg",
+        ...(name && { name }),
+        ...(partitionBy && { partitionBy }),
+        ...read,
+        ...tableWriteSpec("iceberg", options, fields),
+      },
     },
     ...(name && { paths: [`${catalogScheme}${name}`] }),
   };

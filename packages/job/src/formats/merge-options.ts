@@ -1,6 +1,10 @@
-/** The rules for `upsert`, `update` and `sync` that Delta and PostgreSQL tables share. */
+/** The rules for `upsert`, `update` and `sync` that all kinds of tables share. */
 
 export type MergeMode = "upsert" | "update" | "sync";
+
+/** How a new value is combined with the stored one. */
+export type CombineRule = "sum" | "min" | "max";
+export type CombineRules = Readonly<Record<string, CombineRule>>;
 
 /** The numbers of rows that a merge reports, as the counters `OUTPUT.inserted` and so on. The optional ones are absent if they are 0. */
 export type MergeCounts = Readonly<
@@ -21,6 +25,7 @@ type Given = Readonly<
       | "keepIfSkipped"
       | "eraseMissing"
       | "wholeGroups"
+      | "combine"
       | "newer"
       | "deleteIf",
       unknown
@@ -47,6 +52,7 @@ export function mergeOptionsProblem(options: Given): string | undefined {
   if (other !== undefined) return `${mode} and ${other} cannot be used together: choose one`;
   if (typeof (options.eraseMissing ?? false) !== "boolean") return "eraseMissing must be true or false";
   if (typeof (options.wholeGroups ?? false) !== "boolean") return "wholeGroups must be true or false";
+  if (options.combine !== undefined) return combineProblem(options);
   const versions = newer === undefined ? [] : [newer].flat();
   if (newer !== undefined && (versions.length === 0 || new Set(versions).size < versions.length))
     return 'newer must name each of its columns once, as in ["updated", "sequence"]';
@@ -63,6 +69,19 @@ export function mergeOptionsProblem(options: Given): string | undefined {
   if (within !== undefined && (groups.length === 0 || groups.some((name) => typeof name !== "string")))
     return 'within must name the columns of a group, as in within: "doc"';
   return undefined;
+}
+
+function combineProblem({ combine, upsert, ...others }: Given): string | undefined {
+  const entries = Object.entries(Object(combine));
+  if (entries.length === 0 || entries.some(([, by]) => by !== "sum" && by !== "min" && by !== "max"))
+    return 'combine must give "sum", "min" or "max" for each of its columns, as in { hits: "sum" }';
+  if (!upsert) return 'combine needs a key, as in upsert: "minute"';
+  const other = (["newer", "deleteIf", "within", "maxDeleted"] as const).find(
+    (name) => others[name] !== undefined,
+  );
+  if (other !== undefined) return `combine and ${other} cannot be used together`;
+  const [inKey] = entries.find(([name]) => [upsert].flat().includes(name)) ?? [];
+  return inKey === undefined ? undefined : `combine has "${inKey}", which is part of the key`;
 }
 
 /** Returns why a sync may not delete so many of a table's rows, if it may not. */

@@ -5,6 +5,8 @@
 import {
   type Aggregator,
   type AggregatorPart,
+  type CombineRule,
+  type CombineRules,
   extensionOf,
   isLoadedOnce,
   isMergeOutput,
@@ -50,15 +52,25 @@ export function checkLoad(list: StepList, outputs: readonly StepOutput[]): void 
           id,
           `limit() drops rows of ${loader} that then count as loaded, so that no later run reads them. To bound a run, use maxFiles of newFiles(), maxMessages of kafka(), or the position of your source. For a top n, use topK() or distinctOn(), or take it from the loaded table`,
         );
+    if (merge?.combine !== undefined && merge.wholeGroups !== true)
+      for (const id of aggregates) {
+        const problem = combineProblem(steps[id]!, merge.combine, aggregates.size === 1);
+        if (problem !== undefined) refuse(id, `the step "${nameOf(steps[id]!)}" ${problem}`);
+      }
     // With `within`, the job has already stated that it has all rows of its groups.
-    if (merge !== undefined && merge.within === undefined && merge.wholeGroups !== true)
+    else if (merge !== undefined && merge.within === undefined && merge.wholeGroups !== true)
       for (const id of aggregates)
         if (!choosesRows(steps[id]!, [merge.newer ?? []].flat()))
           refuse(
             id,
-            `the step "${nameOf(steps[id]!)}" aggregates only the rows of ${loader} in one run, and its results would replace the stored ones in the output ${output.name}. Load the rows into a table, and aggregate that in another job. If no group spans two runs, or the plan adds the stored results itself, give the output wholeGroups: true`,
+            `the step "${nameOf(steps[id]!)}" aggregates only the rows of ${loader} in one run, and its results would replace the stored ones in the output ${output.name}. To add them up, give the output combine, as in combine: { hits: "sum" }. Or load the rows into a table, and aggregate that in another job. If no group spans two runs, or the plan adds the stored results itself, give the output wholeGroups: true`,
           );
-    if (repeats && merge === undefined && !output.isWrittenByCalls && !extensionOf(output.sink)?.replacesAll)
+    if (
+      repeats &&
+      (merge === undefined || merge.combine) &&
+      !output.isWrittenByCalls &&
+      !extensionOf(output.sink)?.replacesAll
+    )
       refuse(
         output.of,
         `the output ${output.name} has rows that do not depend on ${loader}, so each run would add them again. Write them in a job of their own, merge them by key with upsert, or read their input with ${loader} too`,
@@ -117,6 +129,25 @@ function aggregatorsOf(step: Step): readonly AnyAggregator[] | "own" | undefined
         ? [step.by]
         : kindOf(step).aggregators?.(step);
   return all?.length ? all : undefined;
+}
+
+const combiners: Readonly<Record<string, CombineRule>> = { count: "sum", sum: "sum", min: "min", max: "max" };
+
+/** Returns why the results of a step in several runs do not combine to its result over all rows, if they do not. */
+function combineProblem(step: Step, combine: CombineRules, isOnlyAggregate: boolean): string | undefined {
+  if (choosesRows(step, [])) return undefined;
+  if (step.type !== "groupBy" || !isOnlyAggregate)
+    return "aggregates only the new rows of one run, and combine can add up only the results of a single groupBy(). If no group spans two runs, give the output wholeGroups: true";
+  for (const [index, by] of step.aggregators.entries()) {
+    const [name, [part, ...others]] = [step.results[index]!, partsWithin(by)];
+    const needed = others.length === 0 ? combiners[part!.by.kind ?? ""] : undefined;
+    const isLatest = partsWithin(by).every((each) => each.by.kind === "last");
+    if (combine[name] === needed && (needed !== undefined || isLatest)) continue;
+    return needed === undefined
+      ? `computes "${name}" from the new rows of one run, which cannot be combined with the stored value. Store counts, sums, minima and maxima, and compute the rest when you read, as a mean from a sum and a count`
+      : `computes "${name}" from the new rows of one run, so its output needs that column, with combine: { ${JSON.stringify(name)}: "${needed}" }`;
+  }
+  return undefined;
 }
 
 /** Whether the results of an aggregating step are still single rows of its input. */
