@@ -132,7 +132,7 @@ const floors: Readonly<Record<string, readonly string[]>> = {
   planner: ["chain", "builder", "rules", "stages", "steps", "effects", "source"],
   records: ["rows", "scan", "hash", "kernel", "codec"],
   stores: ["objects", "services", "requests", "places", "bytes", "disk"],
-  tables: ["survey", "kinds", "output", "input"],
+  tables: ["survey", "merge", "kinds", "output", "input"],
   dataflow: [
     "runs",
     "feeds",

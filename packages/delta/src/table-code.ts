@@ -61,5 +61,5 @@ export const tableCode: TableCode = {
 
   output: async (...given) => new (await import("./commit/delta-output.js")).DeltaOutput(...given),
 
-  merge: async (...given) => (await import("./merge/run-phase.js")).runPhase(...given),
+  merged: async (...given) => (await import("./merge/merged-table.js")).tableOfTask(...given),
 };

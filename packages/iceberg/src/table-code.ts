@@ -7,6 +7,7 @@ import { icebergSplits, liveFilesOf } from "./read/iceberg-listing.js";
 import { describeSplit, icebergBatches } from "./read/iceberg-records.js";
 import { type IcebergInput, loggedColumnOf, openVersion } from "./read/table-version.js";
 import { IcebergOutput } from "./write/iceberg-output.js";
+import { tableOfTask } from "./write/merged-table.js";
 import { TableSink } from "./write/table-sink.js";
 import { hasCommit } from "./write/table-target.js";
 
@@ -51,6 +52,8 @@ export const tableCode: TableCode = {
   },
 
   output: async (table, destination) => new IcebergOutput(table, destination),
+
+  merged: tableOfTask,
 
   sink: (writer, fileStem, memory) => new TableSink(writer, fileStem, memory),
 };

@@ -31,7 +31,14 @@ export {
   unpadded,
   withNulls,
 } from "./kinds/merge-columns.js";
-export { mergePortOf, tableRowChecks } from "./kinds/merge-port.js";
+export type {
+  FileWriter,
+  ListedFile,
+  MergeTable,
+  MergeVersion,
+  NewFile,
+  StoredFile,
+} from "./kinds/merge-table.js";
 export {
   checkDestination,
   commitPublication,
@@ -56,6 +63,9 @@ export {
 } from "./kinds/table-code.js";
 export { descriptionIn, formsIn, withTableForms, writerIn } from "./kinds/table-forms.js";
 export { provideInputFiles, taskPorts } from "./kinds/task-ports.js";
+export { type CompactedTable, compact } from "./merge/compaction.js";
+export { changesNoRow, mergeOf, mergePortOf, tableRowChecks } from "./merge/merge-port.js";
+export type { TableMerge } from "./merge/table-merge.js";
 export {
   type Destination,
   tableRoot,

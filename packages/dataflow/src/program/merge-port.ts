@@ -20,7 +20,7 @@ export interface MergeTask {
 }
 
 export interface MergePort {
-  /** Returns a function that checks a row of the output, and converts it to a pair for the first phase. */
-  pairOf(step: MergeStep): (row: unknown) => readonly [key: unknown, value: unknown];
+  /** Returns a function that checks a row of the output, and converts it to a pair for the first phase; undefined in a trial without the table. */
+  pairOf(step: MergeStep): ((row: unknown) => readonly [key: unknown, value: unknown]) | undefined;
   run(step: MergeStep, task: MergeTask): Promise<void>;
 }

@@ -4,7 +4,6 @@ import { currentStoreRun } from "@fanfold/stores";
 import type { Destination, PublishRequest, TableCommit, TableOutput } from "@fanfold/tables";
 import { Snapshot } from "../log/snapshot.js";
 import { snapshotFor } from "../log/table-jobs.js";
-import { formsOf } from "../schema/column-fit.js";
 import { isTableAmong } from "./same-table.js";
 import { DeltaCommit, writableLogOf } from "./table-commit.js";
 import { TableTarget } from "./table-target.js";
@@ -78,7 +77,7 @@ export class DeltaOutput implements TableOutput {
   }
 
   #descriptionOf(snapshot: Snapshot): string | undefined {
-    const forms = formsOf(snapshot, this.#target.table.writer);
+    const forms = this.#target.formsIn(snapshot);
     return forms && JSON.stringify(forms);
   }
 }

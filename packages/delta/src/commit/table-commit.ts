@@ -7,12 +7,30 @@
  */
 
 import { FanfoldError } from "@fanfold/job";
-import { type Files, filesAt, inParallel, type ManifestFile, type StagedFile } from "@fanfold/stores";
-import type { AfterStep, CommitMeans, PublishRequest, TableCommit, TableFile } from "@fanfold/tables";
-import { type AddAction, entryOf, logFolder, versionName } from "../log/actions.js";
+import {
+  type Files,
+  filesAt,
+  inParallel,
+  type ManifestFile,
+  requestsAtATime,
+  type StagedFile,
+} from "@fanfold/stores";
+import {
+  type AfterStep,
+  type CommitMeans,
+  MergeColumns,
+  mergeOf,
+  type PublishRequest,
+  type TableCommit,
+  type TableFile,
+  type TableMerge,
+  writerIn,
+} from "@fanfold/tables";
+import { type AddAction, decodedPath, entryOf, logFolder, versionName } from "../log/actions.js";
 import type { Snapshot } from "../log/snapshot.js";
 import { addedFile, partitionValuesOf } from "../merge/added-file.js";
-import type { TableMerge } from "../merge/table-merge.js";
+import type { MergedTable, New, Stored } from "../merge/merged-table.js";
+import { layoutOf } from "../merge/table-layout.js";
 import { checkTextLengths } from "../merge/text-lengths.js";
 import { isCheckpointDue, writeCheckpoint } from "../upkeep/checkpoint.js";
 import { rowsOf } from "./replaced-rows.js";
@@ -40,7 +58,7 @@ export class DeltaCommit implements TableCommit {
   readonly #change: Change;
   #added: readonly AddAction[] | undefined;
   /** Set if the job's rows are merged by key. */
-  #merge: TableMerge | undefined;
+  #merge: TableMerge<Stored, New> | undefined;
   #log: Files | undefined;
   /** The log entry for the version after the snapshot's. */
   #entry: StagedFile | undefined;
@@ -66,15 +84,19 @@ export class DeltaCommit implements TableCommit {
         rows: records,
       })),
     );
-    const merge = await mergeOf(this.#change);
-    await merge?.check(snapshot);
-    for (const warning of merge?.warnings ?? []) request.warn?.(warning);
-    return merge?.listed ?? [];
+    if (!target.isMerged) return [];
+    const table = await mergedTable(this.#change);
+    const merge = await mergeOf(request, target.table, table);
+    await merge.check(table);
+    for (const warning of merge.warnings) request.warn?.(warning);
+    return merge.added.map(({ add, records, sha256 }) => {
+      const name = `${target.table.name}/${decodedPath(add.path)}`;
+      return { name, bytes: add.size, records, sha256, stage: "reduce", task: 0, attempt: 0 };
+    });
   }
 
   async stage(files: readonly TableFile[]): Promise<void> {
     const { target, snapshot, request } = this.#change;
-    this.#merge ??= await mergeOf(this.#change);
     this.#added ??= await this.#checked(
       await inParallel(files, footersAtATime, ({ name }) =>
         addedFile(target.root, name.slice(target.prefix.length), target.partitions, target.forms),
@@ -87,9 +109,8 @@ export class DeltaCommit implements TableCommit {
       snapshot,
       this.#added.map((file) => ({ ...file, rows: rowsOf(file) })),
     );
-    const merged = await this.#merge?.changeOf(snapshot);
-    if (merged !== undefined) await this.#checked(merged.added);
-    const actions = target.actions(snapshot, merged ?? { added: this.#added, removed: [] }, request);
+    const change = target.isMerged ? await this.#merged() : { added: this.#added, removed: [] };
+    const actions = target.actions(snapshot, change, request);
     this.#entry = await this.#log.stage(entryOf(actions));
   }
 
@@ -120,7 +141,7 @@ export class DeltaCommit implements TableCommit {
     const options = target.table.writer.table!;
     // What cannot be removed is left to a vacuum.
     if (isSkipped || target.hasCommit(snapshot, request.jobId))
-      await this.#merge?.removeUnused(snapshot).catch(() => undefined);
+      await this.#removeUnused().catch(() => undefined);
     if (!isSkipped && isCheckpointDue(snapshot)) {
       await writeCheckpoint(snapshot, this.#log!, options.vacuumMs).catch((error: Error) =>
         request.warn?.({
@@ -136,18 +157,42 @@ export class DeltaCommit implements TableCommit {
     else if (options.vacuumMs !== undefined) await vacuumIdle(target.root, options.vacuumMs, request.warn);
   }
 
+  async #merged(): Promise<Record<"added" | "removed", readonly AddAction[]>> {
+    const [{ target, request }, table] = [this.#change, await mergedTable(this.#change)];
+    this.#merge ??= await mergeOf(request, target.table, table);
+    const { added, removed } = await this.#merge.changeOf(table);
+    // A vacuum with a short retention deletes files that no commit lists yet.
+    const files = await filesAt(target.root);
+    await inParallel(added, requestsAtATime, ({ add }) => files.stat(decodedPath(add.path)));
+    return {
+      added: await this.#checked(added.map(({ add }) => add)),
+      removed: removed.map(({ add }) => add),
+    };
+  }
+
+  /** The snapshot must have the job's commit, or the merge must be empty, because only then no worker can commit its other files. */
+  async #removeUnused(): Promise<void> {
+    if (this.#merge === undefined) return;
+    const { snapshot } = this.#change;
+    const unused = this.#merge.written.filter(({ add }) => !snapshot.hasListed(add.path));
+    await (await filesAt(snapshot.root)).remove(unused.map(({ add }) => decodedPath(add.path)));
+  }
+
   async #checked(added: readonly AddAction[]): Promise<readonly AddAction[]> {
     const { target, snapshot } = this.#change;
     await checkWrittenForms(target.root, target.forms, added);
-    await checkTextLengths(snapshot, added);
+    if (!target.replacesColumns(snapshot)) await checkTextLengths(snapshot, added);
     return added;
   }
 }
 
-async function mergeOf({ target, request }: Change): Promise<TableMerge | undefined> {
-  return target.isMerged
-    ? (await import("../merge/table-merge.js")).TableMerge.of(request, target.table)
-    : undefined;
+async function mergedTable({ target: { root, table }, snapshot, request }: Change): Promise<MergedTable> {
+  const writer = writerIn(request, table.name, table.writer);
+  const columns = new MergeColumns(writer, layoutOf(writer, snapshot));
+  const { MergedTable } = await import("../merge/merged-table.js");
+  return new MergedTable({ root, jobId: request.jobId, columns }, async () =>
+    snapshot.version < 0 ? undefined : snapshot,
+  );
 }
 
 /**

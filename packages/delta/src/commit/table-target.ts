@@ -23,7 +23,7 @@ import {
 } from "@fanfold/job";
 import { visibleFilesBelow } from "@fanfold/stores";
 import {
-  counterOf,
+  changesNoRow,
   type Destination,
   formsIn,
   limitsLosses,
@@ -135,11 +135,10 @@ export class TableTarget {
     return isLoaded;
   }
 
-  /** Whether an update or a sync has nothing to record. It goes by the counters, because those outlast the job's staging. */
-  needsNoCommit(snapshot: Snapshot, { counters }: PublishRequest): boolean {
+  /** Whether an update or a sync has nothing to record. */
+  needsNoCommit(snapshot: Snapshot, request: PublishRequest): boolean {
     return (
-      this.#options.upsert?.mode !== undefined &&
-      ["inserted", "updated", "deleted"].every((name) => counters[counterOf(this.table.name, name)] === 0) &&
+      changesNoRow(this.table, request) &&
       this.#step === undefined &&
       snapshot.version >= 0 &&
       this.#schemaChange(snapshot).length === 0
@@ -175,9 +174,24 @@ export class TableTarget {
       );
   }
 
+  /** Whether the job replaces all rows by ones that do not fit this version, which therefore gets the job's columns and partitioning. */
+  replacesColumns(snapshot: Snapshot): boolean {
+    return (
+      this.#destination.force &&
+      snapshot.version >= 0 &&
+      mappingOf(snapshot) === "none" &&
+      this.#differenceFrom(snapshot) !== undefined
+    );
+  }
+
+  /** Returns the columns that tasks must write for this version; undefined if those are the declared ones. */
+  formsIn(snapshot: Snapshot): readonly StoredForm[] | undefined {
+    return this.replacesColumns(snapshot) ? undefined : formsOf(snapshot, this.table.writer);
+  }
+
   /** @throws `OUTPUT_CONFLICT` if this version stores the columns in another way than the job's tasks have written them */
   checkForms(snapshot: Snapshot): void {
-    if (JSON.stringify(formsOf(snapshot, this.table.writer)) === JSON.stringify(this.forms)) return;
+    if (JSON.stringify(this.formsIn(snapshot)) === JSON.stringify(this.forms)) return;
     throw this.#refusal(
       "OUTPUT_CONFLICT",
       "has other columns than when the job began, so the job's rows were not written. Run the job again",
@@ -255,7 +269,7 @@ export class TableTarget {
         "has the feature columnMapping, with which addColumns cannot add a column. Add it with the program that made the table",
       );
     const difference = this.#differenceFrom(snapshot);
-    if (difference !== undefined)
+    if (difference !== undefined && !this.replacesColumns(snapshot))
       throw this.#refusal(
         "OUTPUT_EXISTS",
         `${difference}. Declare the same columns, or write another table${this.#options.addColumns ? "" : ". addColumns: true adds optional columns"}`,
@@ -329,13 +343,25 @@ export class TableTarget {
     ];
   }
 
-  /** Returns the action that adds the columns which the table lacks, if the job may add any. */
-  #schemaChange({ metadata }: Snapshot): readonly Action[] {
-    if (this.#options.addColumns !== true) return [];
-    const schema = JSON.parse(metadata!.schemaString);
-    const schemaString = JSON.stringify({ ...schema, fields: withAddedFields(schema.fields, this.#fields) });
-    if (schemaString === JSON.stringify(schema)) return [];
-    return [{ metaData: { ...metadata!, configuration: metadata!.configuration ?? {}, schemaString } }];
+  /** Returns the action that adds or replaces columns, if the job does that. */
+  #schemaChange(snapshot: Snapshot): readonly Action[] {
+    const [metadata, isReplaced] = [snapshot.metadata!, this.replacesColumns(snapshot)];
+    if (this.#options.addColumns !== true && !isReplaced) return [];
+    const schema = JSON.parse(metadata.schemaString);
+    const fields = isReplaced ? this.#fields : withAddedFields(schema.fields, this.#fields);
+    const schemaString = JSON.stringify({ ...schema, fields });
+    if (schemaString === JSON.stringify(schema) && !isReplaced) return [];
+    const partitionColumns = isReplaced ? this.partitions.map(({ name }) => name) : metadata.partitionColumns;
+    return [
+      {
+        metaData: {
+          ...metadata,
+          configuration: metadata.configuration ?? {},
+          schemaString,
+          partitionColumns,
+        },
+      },
+    ];
   }
 
   #replaced(snapshot: Snapshot, added: readonly AddAction[]): readonly AddAction[] {

@@ -1,11 +1,11 @@
 /** Compacts and vacuums a table after a job has committed all its outputs. A failure is only a warning, and a later run tries again. */
 import type { TableKind, Warn } from "@fanfold/job";
 import { filesAt } from "@fanfold/stores";
-import type { AfterStep, PublishRequest } from "@fanfold/tables";
+import { type AfterStep, compact, type PublishRequest } from "@fanfold/tables";
 import { logFolder } from "../log/actions.js";
 import { Snapshot } from "../log/snapshot.js";
 import { isCheckpointLate, writeCheckpoint } from "./checkpoint.js";
-import { compact } from "./compaction.js";
+import { compactedTable } from "./compaction.js";
 import { vacuum } from "./vacuum.js";
 
 export async function keepUp(
@@ -21,7 +21,7 @@ export async function keepUp(
       code: "UPKEEP_INCOMPLETE",
       text: `The rows are committed to ${snapshot.root}, but its ${work} failed: ${error.message}`,
     });
-  if (compacts) await compact(snapshot, log, request, afterStep).catch(warnOf("compaction"));
+  if (compacts) await compact(compactedTable(snapshot, log, request), afterStep).catch(warnOf("compaction"));
   if (isCheckpointLate(snapshot)) await writeCheckpoint(snapshot, log, vacuumMs).catch(warnOf("checkpoint"));
   if (vacuumMs !== undefined) await vacuum(snapshot, vacuumMs, { warn, afterStep }).catch(warnOf("vacuum"));
 }

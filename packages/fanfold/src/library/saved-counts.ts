@@ -47,7 +47,7 @@ export class SavedCounts {
     };
   }
 
-  /** The tasks of a Delta merge count its changes before the commit. */
+  /** The tasks of a merge count its changes before the commit. */
   #isUnused(counter: string): boolean {
     const [found, output = "part"] = mergeCounter.exec(counter) ?? [];
     return found !== undefined && this.#merged.has(output) && this.#leftOut.has(output);

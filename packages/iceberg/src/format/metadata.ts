@@ -18,6 +18,7 @@ export interface Snapshot {
 
 export interface Schema {
   readonly "schema-id"?: number;
+  readonly "identifier-field-ids"?: readonly number[];
   readonly fields: readonly Field[];
 }
 
@@ -44,6 +45,9 @@ export interface Metadata {
   readonly "current-schema-id": number;
   readonly "partition-specs": readonly PartitionSpec[];
   readonly "default-spec-id": number;
+  readonly "last-column-id"?: number;
+  readonly "last-partition-id"?: number;
+  readonly "default-sort-order-id"?: number;
   readonly properties: Readonly<Record<string, string>>;
   readonly "current-snapshot-id"?: Id | null;
   readonly snapshots: readonly Snapshot[];

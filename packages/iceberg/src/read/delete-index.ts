@@ -79,7 +79,7 @@ export class DeleteIndex {
 }
 
 /** Returns the data file that all position deletes of a file are for, if that is known. */
-function targetOf(file: DataFile): string | undefined {
+export function targetOf(file: DataFile): string | undefined {
   const [lower, upper] = [file.lower_bounds, file.upper_bounds].map((each) => valueFor(each, pathColumnId));
   return file.referenced_data_file ?? (lower && upper?.equals(lower) ? lower.toString() : undefined);
 }

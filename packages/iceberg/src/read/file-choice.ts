@@ -59,11 +59,9 @@ export class FileChoice {
     if (partitioning.fields.some((field, at) => values[at] === null && this.#isRequired(field))) return true;
     if (!this.#mayMatch(partitioning, (_, at) => (values[at] === null ? "none" : [values[at]!, values[at]!])))
       return false;
-    return this.#filtered.every(({ field, column: { id }, type, where }) => {
-      if (valueFor(file.null_value_counts, id) === file.record_count) return false;
-      const [lower, upper] = [valueFor(file.lower_bounds, id), valueFor(file.upper_bounds, id)];
-      const stored = lower && upper && storedBounds(type, fromBytes(type, lower), fromBytes(type, upper));
-      return mayMatch(where, () => stored && declaredBounds(field, stored));
+    return this.#filtered.every(({ where, ...declared }) => {
+      const bounds = boundsIn(file, declared);
+      return bounds !== "none" && mayMatch(where, () => bounds);
     });
   }
 
@@ -91,6 +89,15 @@ export class FileChoice {
       });
     });
   }
+}
+
+/** Returns the bounds of a column of single values in a file, by its statistics. */
+export function boundsIn(file: DataFile, { field, column }: DeclaredColumn): FieldBounds {
+  const [id, type] = [column.id, column.type as string];
+  if (valueFor(file.null_value_counts, id) === file.record_count) return "none";
+  const [lower, upper] = [valueFor(file.lower_bounds, id), valueFor(file.upper_bounds, id)];
+  const stored = lower && upper && storedBounds(type, fromBytes(type, lower), fromBytes(type, upper));
+  return stored && declaredBounds(field, stored);
 }
 
 /** Returns the only stored value that meets a condition; undefined if there may be several. */

@@ -139,7 +139,7 @@ function constantOf({ type }: Field, value: Value | null): Constant {
 }
 
 /** Returns a value as the Parquet reader gives it within a struct. */
-function inRow(type: string, value: Value): unknown {
+export function inRow(type: string, value: Value): unknown {
   const [kind, declared] = [kindOf(type), scalarTypeOf(type)];
   if (kind === "uuid") return uuidText(value);
   if (kind === "time") return timeText(1000n * (value as bigint));

@@ -117,7 +117,7 @@ async function chosenFiles(
   return { files, deletes: deletesFor(table, ofDeletes, [...equalityIds]) };
 }
 
-function identitiesOf({ data_file: file }: Entry, partitioning: Partitioning): FileDetails {
+export function identitiesOf({ data_file: file }: Entry, partitioning: Partitioning): FileDetails {
   const values = partitioning.valuesOf(file);
   const entries = partitioning.fields.flatMap(({ transform, source, type }, at) =>
     transform?.name === "identity"

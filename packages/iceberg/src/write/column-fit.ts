@@ -6,9 +6,10 @@ import {
   digitsOf,
   isDecimalType,
   isExactTime,
+  isMissing,
   nestingOf,
 } from "@fanfold/job";
-import { type Field, kindOf, partsOf, scalarTypeOf, typeText } from "../format/schema.js";
+import { allFields, type Field, kindOf, partsOf, scalarTypeOf, typeText } from "../format/schema.js";
 
 /** Its message continues a sentence about the table. */
 export class Misfit extends Error {}
@@ -49,15 +50,53 @@ export function fitted(
       );
     return fit(field, column);
   });
-  const hasValue = (value: unknown): boolean => value !== undefined && value !== null;
   const needed = columns.find(
-    (column) =>
-      !declared.some(([name]) => name === column.name) &&
-      (column.required || hasValue(column["write-default"]) || hasValue(column["initial-default"])),
+    (column) => !declared.some(([name]) => name === column.name) && (column.required || hasDefault(column)),
   );
   if (needed === undefined) return all;
   const why = needed.required ? "is required" : "has a default";
   throw new Misfit(`has the column "${around}${needed.name}", which ${why}, but the job does not write it`);
+}
+
+export function hasDefault(column: Field): boolean {
+  return !isMissing(column["write-default"] ?? column["initial-default"]);
+}
+
+/** Returns a column, or a field within one, that the fitted fields leave out. */
+export function unwrittenIn(columns: readonly Field[], all: readonly Fitted[]): Field | undefined {
+  const written = new Set(all.flatMap(({ form }) => idsOf(form)));
+  return allFields(columns).find(({ id }) => !written.has(id));
+}
+
+/** Returns the ids of a column and of all its parts. */
+export function idsOf({ fieldId, type }: StoredForm): number[] {
+  const within = (part: FormType): number[] => {
+    if (typeof part === "string") return [];
+    if (part.type === "struct") return part.fields.flatMap(idsOf);
+    return part.type === "array"
+      ? [part.elementId!, ...within(part.elementType)]
+      : [part.keyId!, part.valueId!, ...within(part.valueType)];
+  };
+  return [fieldId!, ...within(type)];
+}
+
+/** Returns the declaration that copies all values of a column. */
+export function fieldOfColumn({ name, type, required }: Field, path: string = name): ColumnSpec {
+  const own = { name: path, type: scalarTypeOf(type), isOptional: !required };
+  if (typeof type === "string") return own;
+  if (type.type === "struct")
+    return {
+      ...own,
+      nested: {
+        kind: "struct",
+        fields: type.fields.map((part) => [part.name, fieldOfColumn(part, `${path}.${part.name}`)]),
+      },
+    };
+  const item = fieldOfColumn(partsOf(type).at(-1)!, path + (type.type === "map" ? ".*" : "[]"));
+  if (type.type === "map") return { ...own, nested: { kind: "list", item, isMap: true } };
+  return nestingOf(item) === undefined
+    ? { ...own, type: item.type, elements: { areOptional: item.isOptional } }
+    : { ...own, nested: { kind: "list", item } };
 }
 
 function fit(declared: ColumnSpec, column: Field): Fitted {

@@ -1,10 +1,10 @@
 /** Takes the statistics of a new data file from its footer, and checks that the footer has the table's field ids. */
-import type { FormType, StoredForm } from "@fanfold/formats";
 import { FanfoldError } from "@fanfold/job";
 import { bytesOf, wholeFile } from "@fanfold/stores";
 import type { DataFile } from "../format/manifests.js";
 import { kindOf } from "../format/schema.js";
 import { compare, fromBytes, toBytes, type Value } from "../format/values.js";
+import { idsOf } from "./column-fit.js";
 import type { TableLayout } from "./table-layout.js";
 
 /**
@@ -97,17 +97,6 @@ function boundOf(type: string, stored: Uint8Array): Value {
 
 function sumOf(counts: readonly bigint[]): number {
   return Number(counts.reduce((sum, count) => sum + count, 0n));
-}
-
-function idsOf({ fieldId, type }: StoredForm): number[] {
-  const within = (part: FormType): number[] => {
-    if (typeof part === "string") return [];
-    if (part.type === "struct") return part.fields.flatMap(idsOf);
-    return part.type === "array"
-      ? [part.elementId!, ...within(part.elementType)]
-      : [part.keyId!, part.valueId!, ...within(part.valueType)];
-  };
-  return [fieldId!, ...within(type)];
 }
 
 async function footerOf(path: string): Promise<Footer> {

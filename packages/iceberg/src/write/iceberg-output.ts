@@ -10,23 +10,26 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { catalogScheme, FanfoldError, type OutputTable, type TableBasis } from "@fanfold/job";
 import { ServiceError } from "@fanfold/stores";
 import {
+  type AfterStep,
   type CommitMeans,
+  compact,
   type Destination,
   limitsLosses,
   type PublishRequest,
   type TableCommit,
-  type TableFile,
   type TableOutput,
 } from "@fanfold/tables";
 import { Catalog, type Commit, refusal } from "../catalog/catalog.js";
-import { contents, type DataFile } from "../format/manifests.js";
-import { idOf } from "../format/metadata.js";
+import { contents } from "../format/manifests.js";
+import { idOf, jsonOf } from "../format/metadata.js";
 import { Table } from "../format/table.js";
-import { NewSnapshot } from "./new-snapshot.js";
-import { checkInPartition, checkLosses, filesReplacedBy, replacementOf } from "./replaced-files.js";
+import { compactedTable } from "./compaction.js";
+import { type FileChange, MergedChange, WrittenChange } from "./file-changes.js";
+import { commitOf, NewSnapshot } from "./new-snapshot.js";
+import { checkLosses } from "./replaced-files.js";
+import type { ChangedTable } from "./table-changes.js";
 import { folderIn } from "./table-layout.js";
 import { jobNote, latestJobsOf, TableTarget } from "./table-target.js";
-import { filesOfTasks, removeTaskManifests } from "./task-manifests.js";
 
 /** The number of conflicts in a row after which a table that has not changed is given up. */
 const stuckTriesMax = 5;
@@ -50,7 +53,12 @@ export class IcebergOutput implements TableOutput {
   check(): Promise<void> {
     return asOutput(async () => {
       const table = await this.#load();
-      this.#target.layoutIn(table ?? this.#planned());
+      if (table === undefined && this.#target.options.upsert?.mode === "update")
+        throw this.#target.refusal(
+          "OUTPUT_UNWRITABLE",
+          "does not exist, and update never inserts. Check its name, or use upsert",
+        );
+      this.#target.planFor(table ?? this.#planned());
       if (table !== undefined) this.#target.checkManifests(table, await table.manifestsOf(table.current));
     });
   }
@@ -73,34 +81,52 @@ export class IcebergOutput implements TableOutput {
   open(read: readonly string[]): ReturnType<TableOutput["open"]> {
     return asOutput(async () => {
       const table = await this.#created();
-      const [layout, isVended] = [this.#target.layoutIn(table), await Catalog.current().vends(this.place)];
-      const description = JSON.stringify({ ...layout, isVended, lastJob: latestJobsOf(table).at(-1) });
+      const [layout, isVended] = [
+        this.#target.planFor(table).layout,
+        await Catalog.current().vends(this.place),
+      ];
+      const description = jsonOf({ ...layout, isVended, lastJob: latestJobsOf(table).at(-1) });
       return { table: this.#basisOf(layout.dataFolder, read), description };
     });
   }
 
   async begin(request: PublishRequest): Promise<TableCommit> {
-    const { metadataFolder, uuid } = this.#target.written;
+    const [target, { metadataFolder, uuid }] = [this.#target, this.#target.written];
     const id = createHash("sha256").update(`${uuid} ${request.jobId}`).digest().readBigUInt64BE() >> 1n;
     let table = await asOutput(() => this.#existing());
     let [tries, stuckTries] = [0, 0];
-    let own: { readonly added: readonly DataFile[]; readonly snapshot: NewSnapshot } | undefined;
-    let staged: Commit;
-    this.#isDone = this.#target.isDone(table, request);
+    let own: NewSnapshot | undefined;
+    /** Undefined if the job changes nothing. */
+    let staged: Commit | undefined;
+    /** Whether the catalog has confirmed this worker's own request. */
+    let hasCommitted = false;
+    this.#isDone = target.isDone(table, request);
+    const change = target.options.upsert
+      ? new MergedChange(target, request)
+      : new WrittenChange(target, request);
+    const isEmpty = !this.#isDone && (await asOutput(async () => target.needsNoCommit(table, request)));
     return {
-      progress: this.#isDone ? "done" : "due",
+      progress: this.#isDone ? "done" : isEmpty ? "empty" : "due",
       prepare: (files) =>
-        this.#unlessDone(request, () => this.#checkFiles(table, request, files)).then(() => []),
+        this.#unlessDone(request, async () => {
+          target.checkUnchanged(table);
+          await change.check(table, files);
+        }).then(() => []),
       stage: (files) =>
         this.#unlessDone(request, async () => {
-          const added = own?.added ?? (await this.#filesOf(files));
-          own ??= { added, snapshot: new NewSnapshot(id, added, metadataFolder) };
-          staged = await this.#commitFor(table, { ...own, request });
+          const plan = target.checkUnchanged(table);
+          const next = await change.on(table, files);
+          if (own?.added !== next.added) own = new NewSnapshot(id, next.added, metadataFolder);
+          staged =
+            next.isEmpty && target.needsNoCommit(table, request)
+              ? undefined
+              : await this.#commitFor(table, plan, { ...next, own, request });
         }),
       send: (means) =>
         this.#unlessDone(request, async () => {
-          const conflict = await this.#send(table, staged, means);
-          this.#isDone = conflict === undefined;
+          const conflict = staged && (await this.#send(table, staged, means));
+          hasCommitted = conflict === undefined;
+          this.#isDone = hasCommitted;
           means.afterStep(`commit to ${this.place}`);
           if (conflict === undefined) return;
           await sleep(Math.random() * Math.min(pauseMsMax, 10 * 2 ** ++tries));
@@ -110,13 +136,21 @@ export class IcebergOutput implements TableOutput {
           table = next;
           this.#isDone = this.#target.isDone(table, request);
         }).then(() => this.#isDone),
-      // What cannot be removed is left to the catalog's upkeep.
-      finish: (files) =>
-        removeTaskManifests(
-          metadataFolder,
-          files.map(({ sha256 }) => sha256),
-        ).catch(() => undefined),
+      finish: async (files, afterStep) => {
+        // What cannot be removed is left to the catalog's upkeep.
+        await change.cleanUp(files, hasCommitted).catch(() => undefined);
+        if (hasCommitted && staged && target.options.compacts) await this.#compact(request, afterStep);
+      },
     };
+  }
+
+  async #compact(request: PublishRequest, afterStep: AfterStep): Promise<void> {
+    try {
+      await compact(await compactedTable(this.place, request), afterStep);
+    } catch (error) {
+      const text = `The rows are committed to ${this.place}, but its compaction failed: ${(error as Error).message}`;
+      request.warn?.({ code: "UPKEEP_INCOMPLETE", text });
+    }
   }
 
   /** The catalog is not asked again, because `#unlessDone` has just done that, and it may be what has failed. */
@@ -124,32 +158,16 @@ export class IcebergOutput implements TableOutput {
     return this.#isDone;
   }
 
-  async #checkFiles(table: Table, request: PublishRequest, files: readonly TableFile[]): Promise<void> {
-    this.#target.checkUnchanged(table);
-    if (request.partition !== undefined) checkInPartition(table, request, await this.#filesOf(files));
-    if (!limitsLosses(request)) return;
-    const added = await this.#filesOf(files);
-    checkLosses(table, request, {
-      added,
-      removed: await filesReplacedBy(table, replacementOf(table, request, added)!),
-    });
-  }
-
   async #commitFor(
     table: Table,
+    changed: ChangedTable,
     {
-      snapshot,
-      added,
+      own,
+      replacement,
       request,
-    }: {
-      readonly snapshot: NewSnapshot;
-      readonly added: readonly DataFile[];
-      readonly request: PublishRequest;
-    },
+    }: Pick<FileChange, "replacement"> & { readonly own: NewSnapshot; readonly request: PublishRequest },
   ): Promise<Commit> {
-    const { metadata, current } = table;
-    this.#target.checkUnchanged(table);
-    const parents = await table.manifestsOf(current);
+    const parents = await table.manifestsOf(table.current);
     this.#target.checkManifests(table, parents);
     const notes = {
       [jobNote]: request.jobId,
@@ -158,11 +176,8 @@ export class IcebergOutput implements TableOutput {
       "engine-version": request.fanfoldVersion,
       ...this.#target.notesOf(table),
     };
-    const next = await snapshot.after(table, parents, {
-      replacement: replacementOf(table, request, added),
-      notes,
-    });
-    if (limitsLosses(request)) checkLosses(table, request, { added, removed: next.removed });
+    const next = await own.after(changed.table, parents, { replacement, notes });
+    if (limitsLosses(request)) checkLosses(table, request, { added: own.added, removed: next.removed });
     const rows = next.removed.map(({ content = contents.data, record_count: count }) =>
       content === contents.data ? count : 0,
     );
@@ -170,27 +185,8 @@ export class IcebergOutput implements TableOutput {
       this.place,
       rows.reduce((sum, count) => sum + count, 0),
     );
-    const uuid = metadata["table-uuid"];
-    return {
-      requirements: [
-        ...(uuid === undefined ? [] : [{ type: "assert-table-uuid", uuid }]),
-        { type: "assert-ref-snapshot-id", ref: "main", "snapshot-id": current?.["snapshot-id"] ?? null },
-        { type: "assert-current-schema-id", "current-schema-id": metadata["current-schema-id"] },
-        { type: "assert-default-spec-id", "default-spec-id": metadata["default-spec-id"] },
-      ],
-      updates: [
-        { action: "add-snapshot", snapshot: next.snapshot },
-        // The branch keeps its own rules for the expiry of snapshots.
-        {
-          ...metadata.refs?.["main"],
-          action: "set-snapshot-ref",
-          "ref-name": "main",
-          type: "branch",
-          "snapshot-id": snapshot.id,
-        },
-        ...this.#target.updatesOf(table, request.jobId, snapshot.id),
-      ],
-    };
+    const { requirements, updates } = commitOf(table, next.snapshot, changed);
+    return { requirements, updates: [...updates, ...this.#target.updatesOf(table, request.jobId, own.id)] };
   }
 
   /** Returns the error if the commit must be built again on a later state. */
@@ -234,13 +230,6 @@ export class IcebergOutput implements TableOutput {
   /** Returns the basis of a table without snapshots. */
   #basisOf(root: string, read: readonly string[]): TableBasis {
     return { root, version: -1, isRead: read.includes(catalogScheme + this.place) };
-  }
-
-  #filesOf(files: readonly TableFile[]): Promise<DataFile[]> {
-    return filesOfTasks(
-      this.#target.written.metadataFolder,
-      files.map(({ sha256 }) => sha256),
-    );
   }
 
   #load(): Promise<Table | undefined> {

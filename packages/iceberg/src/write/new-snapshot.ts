@@ -1,6 +1,7 @@
 /** Writes the manifests and the manifest list of a job's snapshot, for one state of its table. */
 import { randomUUID } from "node:crypto";
 import { inParallel, requestsAtATime } from "@fanfold/stores";
+import type { Commit } from "../catalog/catalog.js";
 import { avroFile } from "../format/avro.js";
 import {
   contents,
@@ -34,7 +35,7 @@ interface Merge {
 
 export class NewSnapshot {
   readonly id: bigint;
-  readonly #added: readonly DataFile[];
+  readonly added: readonly DataFile[];
   readonly #folder: string;
   /** The manifests of the job's own files do not depend on the parent, so each try with the same format version shares them. */
   readonly #own = new Map<number, readonly Manifest[]>();
@@ -43,7 +44,7 @@ export class NewSnapshot {
 
   constructor(id: bigint, added: readonly DataFile[], folder: string) {
     this.id = id;
-    this.#added = added;
+    this.added = added;
     this.#folder = folder;
   }
 
@@ -55,7 +56,7 @@ export class NewSnapshot {
       replacement,
       notes,
     }: { readonly replacement: Replacement | undefined; readonly notes: Readonly<Record<string, string>> },
-  ): Promise<{ readonly snapshot: object; readonly removed: readonly DataFile[] }> {
+  ): Promise<{ readonly snapshot: Pick<Snapshot, "snapshot-id">; readonly removed: readonly DataFile[] }> {
     const { metadata, current } = table;
     const version = metadata["format-version"];
     const sequence = version === 1 ? 0 : (metadata["last-sequence-number"] ?? 0) + 1;
@@ -107,7 +108,7 @@ export class NewSnapshot {
       "manifest-list": `${this.#folder}/${name}`,
       "schema-id": metadata["current-schema-id"],
       ...(version > 2 && { "first-row-id": firstRowId, "added-rows": nextRowId - firstRowId }),
-      summary: { ...summaryOf(this.#added, removed, current), ...notes },
+      summary: { ...summaryOf(this.added, removed, current), ...notes },
     };
     return { snapshot, removed };
   }
@@ -117,10 +118,10 @@ export class NewSnapshot {
     const manifests = [...(this.#own.get(version) ?? [])];
     for (
       let first = manifests.length * entriesPerManifest;
-      first < this.#added.length;
+      first < this.added.length;
       first += entriesPerManifest
     ) {
-      const files = this.#added.slice(first, first + entriesPerManifest);
+      const files = this.added.slice(first, first + entriesPerManifest);
       const entries = files.map((file) => ({
         status: statuses.added,
         snapshot_id: this.id,
@@ -257,6 +258,36 @@ export class NewSnapshot {
       ),
     };
   }
+}
+
+/** Returns the request that makes a snapshot the current one, unless the table has changed. @param before goes first */
+export function commitOf(
+  { metadata, current }: Table,
+  snapshot: Pick<Snapshot, "snapshot-id">,
+  before?: Commit,
+): Commit {
+  const uuid = metadata["table-uuid"];
+  return {
+    requirements: [
+      ...(uuid === undefined ? [] : [{ type: "assert-table-uuid", uuid }]),
+      { type: "assert-ref-snapshot-id", ref: "main", "snapshot-id": current?.["snapshot-id"] ?? null },
+      { type: "assert-current-schema-id", "current-schema-id": metadata["current-schema-id"] },
+      { type: "assert-default-spec-id", "default-spec-id": metadata["default-spec-id"] },
+      ...(before?.requirements ?? []),
+    ],
+    updates: [
+      ...(before?.updates ?? []),
+      { action: "add-snapshot", snapshot },
+      // The branch keeps its own rules for the expiry of snapshots.
+      {
+        ...metadata.refs?.["main"],
+        action: "set-snapshot-ref",
+        "ref-name": "main",
+        type: "branch",
+        "snapshot-id": snapshot["snapshot-id"],
+      },
+    ],
+  };
 }
 
 /** Another writer may give row ids to a manifest of an upgraded table. */

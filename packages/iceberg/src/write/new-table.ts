@@ -18,7 +18,22 @@ export interface NewTable {
 
 /** The catalog assigns ids of its own, so tasks take theirs from the created table. @throws `JOB_INVALID` */
 export function newTableOf(declared: readonly ColumnSpec[], partitionBy: readonly string[] = []): NewTable {
-  let lastId = 0;
+  const fields = columnsFor(declared, 0);
+  return {
+    schema: { type: "struct", "schema-id": 0, fields },
+    "partition-spec": { "spec-id": 0, fields: partitionFieldsOf(partitionBy, fields) },
+    "stage-create": false,
+    properties: { "format-version": hasNanos(fields) ? "3" : "2" },
+  };
+}
+
+export function hasNanos(columns: readonly Field[]): boolean {
+  return allFields(columns).some(({ type }) => type === "timestamptz_ns");
+}
+
+/** Returns new columns for declared fields, with ids above `idBefore`. @throws `JOB_INVALID` */
+export function columnsFor(declared: readonly ColumnSpec[], idBefore: number): Field[] {
+  let lastId = idBefore;
   const typeOf = (field: ColumnSpec): Type => {
     const nested = nestingOf(field);
     if (nested?.kind === "struct") return { type: "struct", fields: fieldsOf(nested.fields) };
@@ -47,14 +62,7 @@ export function newTableOf(declared: readonly ColumnSpec[], partitionBy: readonl
       type: typeOf(part),
     }));
   };
-  const fields = fieldsOf(declared.map((field) => [field.name, field]));
-  const hasNanos = allFields(fields).some(({ type }) => type === "timestamptz_ns");
-  return {
-    schema: { type: "struct", "schema-id": 0, fields },
-    "partition-spec": { "spec-id": 0, fields: partitionFieldsOf(partitionBy, fields) },
-    "stage-create": false,
-    properties: { "format-version": hasNanos ? "3" : "2" },
-  };
+  return fieldsOf(declared.map((field) => [field.name, field]));
 }
 
 function scalarOf(field: ColumnSpec): string {

@@ -1,10 +1,11 @@
 /** Describes how a job's tasks must write a table. The description is logged with the job's splits, and checked again at the commit. */
 import type { StoredForm } from "@fanfold/formats";
-import type { ColumnSpec } from "@fanfold/job";
-import { schemaOf } from "../format/metadata.js";
-import { allFields, type Field, pathTo, scalarTypeOf } from "../format/schema.js";
+import { type ColumnSpec, isMissing, type UpsertSpec } from "@fanfold/job";
+import { parseJson, schemaOf } from "../format/metadata.js";
+import { allFields, type Field, pathTo, scalarTypeOf, typeText } from "../format/schema.js";
 import type { Table } from "../format/table.js";
-import { fitted } from "./column-fit.js";
+import type { MappedField } from "../read/file-columns.js";
+import { type Fitted, fieldOfColumn, fitted, hasDefault, Misfit, unwrittenIn } from "./column-fit.js";
 
 export interface TableLayout {
   /** Differs if the table was dropped and made anew. */
@@ -17,6 +18,16 @@ export interface TableLayout {
   readonly measured: Readonly<Record<number, { readonly type: string; readonly mode: "counts" | "bounds" }>>;
   readonly dataFolder: string;
   readonly metadataFolder: string;
+  /** The columns that the job leaves to their defaults. They are the last of `fields`. */
+  readonly defaults?: readonly Field[];
+  /** Set for a merge, which also copies stored rows. */
+  readonly whole?: WholeLayout;
+}
+
+/** The layout of all columns, with what it takes to read them. */
+export interface WholeLayout extends TableLayout {
+  readonly columns: readonly Field[];
+  readonly mapping: readonly MappedField[] | undefined;
 }
 
 export interface PartitionLayout {
@@ -28,15 +39,75 @@ export interface PartitionLayout {
   readonly path: readonly string[] | undefined;
 }
 
+/** Parses a job's description of its table. A default may be a 64-bit number. */
+export function layoutIn(description: string): TableLayout & { readonly isVended: boolean } {
+  return parseJson(Buffer.from(description));
+}
+
 /** @throws `Misfit`; `INPUT_UNSUPPORTED` for a table that Fanfold cannot write */
-export function layoutOf(table: Table, declared: readonly ColumnSpec[]): TableLayout {
-  const { metadata } = table;
-  const { properties } = metadata;
-  const columns = schemaOf(metadata).fields;
-  const all = fitted(
+export function layoutOf(table: Table, declared: readonly ColumnSpec[], merge?: UpsertSpec): TableLayout {
+  const columns = schemaOf(table.metadata).fields;
+  const isDeclared = ({ name }: Field): boolean => declared.some((field) => field.name === name);
+  if (merge === undefined) {
+    // A column with only an initial default is written as null, because a file without it would have that value.
+    const defaults = columns.filter(
+      (each) =>
+        !isDeclared(each) &&
+        typeof each.type === "string" &&
+        hasDefault(each) &&
+        !(each.required && isMissing(each["write-default"])),
+    );
+    const all = fittedTo(columns, [...declared, ...defaults.map((each) => fieldOfColumn(each))]);
+    return { ...layoutWith(table, all), ...(defaults.length > 0 && { defaults }) };
+  }
+  const given = columns.filter((each) => merge.mode !== "update" || isDeclared(each));
+  const others = columns.flatMap((each) =>
+    given.includes(each) ? [] : { id: each.id, name: each.name, type: each.type, required: false },
+  );
+  const all = fittedTo([...given, ...others], declared);
+  const unwritten = unwrittenIn(given, all);
+  if (unwritten !== undefined)
+    throw new Misfit(
+      `has the field "${unwritten.name}", which the job does not write, so ${merge.mode ?? "upsert"} would erase it`,
+    );
+  // A value that picks rows must be stored exactly.
+  const rounded = all.find(
+    ({ field, form }) =>
+      form.type === "float" &&
+      field.type === "number" &&
+      [...merge.key, ...(merge.within ?? [])].includes(field.name),
+  );
+  if (rounded !== undefined)
+    throw new Misfit(`has "${rounded.field.name}" as float, but the job writes "number"`);
+  return { ...layoutWith(table, all), whole: wholeLayoutOf(table) };
+}
+
+/** @throws `INPUT_UNSUPPORTED` */
+export function wholeLayoutOf(table: Table): WholeLayout {
+  const columns = schemaOf(table.metadata).fields;
+  const all = columns.flatMap((column) => {
+    try {
+      return fittedTo([column], [fieldOfColumn(column)]);
+    } catch (error) {
+      if (!(error instanceof Misfit)) throw error;
+      throw table.unsupported(`"${column.name}" as ${typeText(column.type)}, in files to rewrite`);
+    }
+  });
+  const mapping = table.metadata.properties["schema.name-mapping.default"];
+  return { ...layoutWith(table, all), columns, mapping: mapping ? JSON.parse(mapping) : undefined };
+}
+
+function fittedTo(columns: readonly Field[], declared: readonly ColumnSpec[]): Fitted[] {
+  return fitted(
     declared.map((field) => [field.name, field]),
     columns,
   );
+}
+
+function layoutWith(table: Table, all: readonly Fitted[]): TableLayout {
+  const { metadata } = table;
+  const { properties } = metadata;
+  const columns = schemaOf(metadata).fields;
   const forms = all.map(({ form }) => form);
   const written = new Set(forms.flatMap(idsIn));
   const { spec, fields } = table.partitioning();

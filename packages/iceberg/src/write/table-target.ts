@@ -12,16 +12,18 @@ import {
   markStepOf,
   type OutputMark,
   type OutputTable,
+  type TableKind,
   withFlags,
 } from "@fanfold/job";
-import { type Destination, descriptionIn, type PublishRequest } from "@fanfold/tables";
+import { changesNoRow, type Destination, descriptionIn, type PublishRequest } from "@fanfold/tables";
 import { hasLiveFiles, type Manifest } from "../format/manifests.js";
-import { idOf, schemaOf, snapshotsAfter } from "../format/metadata.js";
+import { idOf, jsonOf, schemaOf, snapshotsAfter } from "../format/metadata.js";
 import type { Table } from "../format/table.js";
 import { Misfit } from "./column-fit.js";
 import { invalid, type NewTable, newTableOf, partitionFieldsOf } from "./new-table.js";
 import { checkOneSpec, statedPartition } from "./replaced-files.js";
-import { layoutOf, type TableLayout } from "./table-layout.js";
+import { type ChangedTable, unchanged, withAddedColumns, withOwnColumns } from "./table-changes.js";
+import { layoutIn, layoutOf, type TableLayout } from "./table-layout.js";
 import { forgetsNote, isCurrentMark, markIn, markNote, markText } from "./table-marks.js";
 
 const jobsProperty = "fanfold.jobs";
@@ -30,16 +32,21 @@ const oncePrefix = "fanfold.once.";
 const jobsKept = 100;
 export const jobNote = "fanfold.job-id";
 
+type Plan = ChangedTable & { readonly layout: TableLayout };
+
 export class TableTarget {
   readonly name: string;
   readonly output: string;
   readonly destination: Destination;
+  readonly table: OutputTable;
+  readonly options: TableKind;
   readonly #fields: readonly ColumnSpec[];
   readonly #partitionBy: readonly string[] | undefined;
   readonly #step: MarkStep | undefined;
 
   /** @throws `JOB_INVALID` */
-  constructor({ name = "part", writer }: OutputTable, destination: Destination) {
+  constructor(output: OutputTable, destination: Destination) {
+    const { name = "part", writer } = output;
     const { name: table, partitionBy, snapshot } = writer.table!;
     this.#fields = (writer.kind === "parquet" && writer.fields) || [];
     if (table === undefined || this.#fields.length === 0)
@@ -48,7 +55,13 @@ export class TableTarget {
     if (writer.folders !== undefined) throw invalid("it takes partitionBy in place of inFolders()");
     this.name = table;
     this.output = name;
-    this.destination = destination;
+    this.table = output;
+    this.options = writer.table!;
+    // An update or a sync itself says which rows stay.
+    this.destination =
+      this.options.upsert?.mode === undefined
+        ? destination
+        : { ...destination, force: false, mode: "append" };
     this.#partitionBy = partitionBy;
     this.#step = markStepOf(destination, name);
   }
@@ -60,7 +73,7 @@ export class TableTarget {
 
   /** The layout with which the job's tasks were told to write. */
   get written(): TableLayout {
-    const { isVended: _, ...layout } = JSON.parse(descriptionIn(this.destination, this.output)!);
+    const { isVended: _, ...layout } = layoutIn(descriptionIn(this.destination, this.output)!);
     return layout;
   }
 
@@ -142,23 +155,52 @@ export class TableTarget {
     ];
   }
 
-  /** @throws `OUTPUT_EXISTS` if the job may not write to the table, `INPUT_UNSUPPORTED` if Fanfold cannot, `USAGE` */
-  layoutIn(table: Table, ifMisfit: "OUTPUT_EXISTS" | "OUTPUT_CONFLICT" = "OUTPUT_EXISTS"): TableLayout {
-    const { force, mode } = this.destination;
+  /** Whether an update or a sync has nothing to record. */
+  needsNoCommit(table: Table, request: PublishRequest): boolean {
+    return (
+      changesNoRow(this.table, request) &&
+      this.#step === undefined &&
+      this.planFor(table, "OUTPUT_CONFLICT").updates.length === 0
+    );
+  }
+
+  /**
+   * Returns the table with the columns and partitions that the job's commit gives it, and how the job must write them.
+   *
+   * @throws `OUTPUT_EXISTS` if the job may not write to the table, `INPUT_UNSUPPORTED` if Fanfold cannot, `USAGE`
+   */
+  planFor(table: Table, ifMisfit: "OUTPUT_EXISTS" | "OUTPUT_CONFLICT" = "OUTPUT_EXISTS"): Plan {
+    const [{ force, mode }, { addColumns, upsert }] = [this.destination, this.options];
     if (!force && mode === undefined && table.current !== undefined)
       throw this.refusal(
         "OUTPUT_EXISTS",
-        withFlags`already exists. To add to it, use --mode append or --mode replace-partitions. To replace its rows, use --force`,
+        upsert
+          ? withFlags`already exists. To merge into it, use --mode append. To replace its rows, use --force`
+          : withFlags`already exists. To add to it, use --mode append or --mode replace-partitions. To replace its rows, use --force`,
       );
-    try {
-      const layout = layoutOf(table, this.#fields);
-      this.#checkPartitioning(table);
-      statedPartition(table, this.destination);
-      return layout;
-    } catch (error) {
-      if (!(error instanceof Misfit)) throw error;
-      throw this.refusal(ifMisfit, `${error.message}. Change the job, alter the table, or write another one`);
-    }
+    const changes = [
+      () => (addColumns ? withAddedColumns(table, this.#fields) : unchanged(table)),
+      ...(force ? [() => withOwnColumns(table, this.#fields, this.#partitionBy)] : []),
+    ];
+    let problem = "";
+    for (const change of changes)
+      try {
+        const changed = change();
+        const layout = layoutOf(changed.table, this.#fields, upsert);
+        this.#checkPartitioning(changed.table);
+        statedPartition(changed.table, this.destination);
+        return { ...changed, layout };
+      } catch (error) {
+        if (!(error instanceof Misfit)) throw error;
+        problem = error.message;
+      }
+    const adding =
+      problem.startsWith("has no column") &&
+      (addColumns ? '. Only a column with "?" can be added' : ". addColumns: true adds optional columns");
+    throw this.refusal(
+      ifMisfit,
+      `${problem}. Change the job, alter the table, or write another one${adding || ""}`,
+    );
   }
 
   /** @throws `INPUT_UNSUPPORTED` if the job's snapshot could not follow the one with these manifests */
@@ -170,8 +212,8 @@ export class TableTarget {
       throw table.unsupported("a manifest list of version 1 without counts", "Rewrite its manifests first.");
   }
 
-  /** @throws `OUTPUT_CONFLICT` if the job's rows depend on an earlier state, and the errors of `layoutIn` */
-  checkUnchanged(table: Table): void {
+  /** Like `planFor`. @throws also `OUTPUT_CONFLICT` if the job's rows depend on an earlier state */
+  checkUnchanged(table: Table): Plan {
     const { basis } = this.destination;
     const { written } = this;
     if (table.metadata["table-uuid"] !== written.uuid)
@@ -188,13 +230,15 @@ export class TableTarget {
     // A compaction changes no rows.
     if (later?.every(({ summary }) => summary?.["operation"] === "replace") !== true)
       throw this.conflict("has changed since the job read it");
-    const partsOf = ({ fields, forms, specId, partitions }: TableLayout): string =>
-      JSON.stringify([fields, forms, specId, partitions]);
-    if (partsOf(this.layoutIn(table, "OUTPUT_CONFLICT")) !== partsOf(written))
+    const partsOf = ({ fields, forms, specId, partitions, defaults, whole }: TableLayout): string =>
+      jsonOf([fields, forms, specId, partitions, defaults ?? [], whole ? partsOf(whole) : ""]);
+    const plan = this.planFor(table, "OUTPUT_CONFLICT");
+    if (partsOf(plan.layout) !== partsOf(written))
       throw this.conflict("has other columns or partitions than when the job began");
+    return plan;
   }
 
-  refusal(code: "OUTPUT_EXISTS" | "OUTPUT_CONFLICT", reason: string): FanfoldError {
+  refusal(code: "OUTPUT_UNWRITABLE" | "OUTPUT_EXISTS" | "OUTPUT_CONFLICT", reason: string): FanfoldError {
     return new FanfoldError(code, `The Iceberg table ${this.name} ${reason}.`, {
       details: { path: this.name },
     });

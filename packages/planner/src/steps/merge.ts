@@ -1,7 +1,7 @@
 import type { WriterSpec } from "@fanfold/job";
 import { byKey, inOneTask, type StepKind } from "../step-kind.js";
 
-/** The phases of a merge, in order. Each is a stage. `delta/merge-phases.ts` implements them. */
+/** The phases of a merge, in order. Each is a stage. `tables/merge/merge-phases.ts` implements them. */
 export const mergePhases = ["changes", "files", "keys", "winners", "groups", "rewrite"] as const;
 export type MergePhase = (typeof mergePhases)[number];
 

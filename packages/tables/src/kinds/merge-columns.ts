@@ -1,16 +1,24 @@
 /** The columns of a merge into a table, and the conversion of a job's rows for it. */
 import {
   checkStoredRange,
+  decimalText,
   declaredValues,
   isFields,
+  microsOfTime,
   nullFolderName,
   type StoredForm,
   storedFormsOf,
+  timeText,
+  uuidBytes,
+  uuidText,
 } from "@fanfold/formats";
 import {
   type ColumnSpec,
+  compareKeys,
+  digitsOf,
   FanfoldError,
   isDecimalType,
+  isMissing,
   ownField,
   type ParquetSpec,
   type UpsertSpec,
@@ -45,10 +53,11 @@ export class MergeColumns {
   /** The table's columns, unless they are stored as declared. */
   readonly forms: readonly StoredForm[] | undefined;
 
-  readonly #format: string;
+  /** The function that names the table's kind in messages. */
+  readonly format: string;
 
   constructor(writer: WriterSpec, table?: Layout) {
-    this.#format = writer.table!.kind;
+    this.format = writer.table!.kind;
     this.upsert = writer.table!.upsert ?? { key: [] };
     this.forms = storedFormsOf(writer);
     this.timeZone = writer.table!.timeZone;
@@ -63,7 +72,26 @@ export class MergeColumns {
     this.keys = key.map(named);
     this.newer = [newer].flat().map(named);
     this.compared = [...this.keys, ...this.newer];
-    this.optional = new OptionalFields(key.length > 0 ? this.fields : []);
+    // A missing value leaves a combined column as it is.
+    const replaced = this.fields.filter(({ name }) => !Object.hasOwn(this.upsert.combine ?? {}, name));
+    this.optional = new OptionalFields(key.length > 0 ? replaced : []);
+  }
+
+  /** Whether a new row is made of the job's row and the stored one. */
+  get usesStoredRows(): boolean {
+    return this.upsert.mode === "update" || this.upsert.combine !== undefined;
+  }
+
+  /** Returns the row that `combine` makes of two with one key. Both must have been read from files. */
+  combined(stored: Row, own: Row): Row {
+    const entries = Object.entries(this.upsert.combine!).map(([name, rule]) => {
+      const [field, a, b] = [this.fields.find((each) => each.name === name)!, stored[name], own[name]];
+      if (isMissing(a) || isMissing(b)) return [name, a ?? b];
+      const [x, y] = [rankOfValue(field, a), rankOfValue(field, b)] as [bigint, bigint];
+      if (rule !== "sum") return [name, compareKeys(x, y) < 0 === (rule === "min") ? a : b];
+      return [name, isDecimalType(field.type) ? decimalText(x + y, digitsOf(field.type).scale) : x + y];
+    });
+    return { ...own, ...Object.fromEntries(entries) };
   }
 
   /** Whether one of the `optional` fields keeps its stored values if no row has it. A struct is always replaced as a whole. */
@@ -144,12 +172,12 @@ export class MergeColumns {
   }
 
   #unfit(problem: string): FanfoldError {
-    return new FanfoldError("VALUE_UNSUPPORTED", `${this.#format}(): ${problem}`);
+    return new FanfoldError("VALUE_UNSUPPORTED", `${this.format}(): ${problem}`);
   }
 
   #checkOf(field: ColumnSpec): (value: unknown) => unknown {
     const [declared, form] = [
-      declaredValues(field, this.#format),
+      declaredValues(field, this.format),
       this.forms?.find(({ name }) => name === field.name),
     ];
     const check =
@@ -157,7 +185,7 @@ export class MergeColumns {
         ? declared
         : (value: unknown): unknown => {
             checkStoredRange(value, form.type, form.name);
-            return declared(value);
+            return asStored(declared(value), form);
           };
     const option = this.keys.includes(field) ? "the key" : this.within.includes(field) && "within";
     const isPartition = this.partitions.includes(field.name);
@@ -205,6 +233,13 @@ export function hasPadding(value: unknown): value is string {
 
 export function unpadded(value: unknown): unknown {
   return hasPadding(value) ? value.replace(/(?<! ) +$/, "") : value;
+}
+
+/** Returns a text in the spelling that is read back from a column of another type, so that equal keys match. */
+function asStored(value: unknown, { type, name }: StoredForm): unknown {
+  if (typeof value !== "string") return value;
+  if (type === "uuid") return uuidText(uuidBytes(value, name));
+  return type === "time" ? timeText(1000n * microsOfTime(value, name)) : value;
 }
 
 function rankOfValue({ type }: ColumnSpec, value: unknown): unknown {

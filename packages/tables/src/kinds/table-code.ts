@@ -13,6 +13,7 @@ import type { MemoryBudget, RecordSink } from "@fanfold/records";
 import type { ManifestFile } from "@fanfold/stores";
 import type { Destination } from "../output/committer.js";
 import type { AfterStep, PublishRequest } from "../output/publish-request.js";
+import type { MergeTable } from "./merge-table.js";
 import type { Table, TableInput } from "./table.js";
 
 type Loaders = Readonly<Record<TableKind["kind"], () => Promise<{ readonly tableCode: TableCode }>>>;
@@ -39,8 +40,8 @@ export interface TableCode {
   output(table: OutputTable, destination: Destination): Promise<TableOutput>;
   /** Set for a kind whose tasks write straight into the table's own storage. The sink's own file only describes their rows. */
   readonly sink?: (writer: WriterSpec, fileStem: string, memory: MemoryBudget | undefined) => RecordSink;
-  /** Set for a kind that can merge rows by key. It runs one phase in one task. */
-  readonly merge?: (job: MergingJob, step: MergeStep, task: never) => Promise<void>;
+  /** Opens an output for one task of its merge. */
+  merged(job: MergingJob, step: MergeStep): Promise<MergeTable>;
 }
 
 export interface TableSchema {

@@ -6,7 +6,7 @@
  * All that can fail is done for every table before the first one commits, so a disk that fills up hardly ever splits the commit.
  */
 import { createHash } from "node:crypto";
-import { type Basis, catalogScheme, FanfoldError, type TableBasis } from "@fanfold/job";
+import { type Basis, catalogScheme, FanfoldError, mergeOutputOf, type TableBasis } from "@fanfold/job";
 import { currentStoreRun, inParallel, inStoreRun, type ManifestFile, together } from "@fanfold/stores";
 import type { NamedMark } from "../input/unmarked-outputs.js";
 import type { Committer, Destination, OutputState } from "../output/committer.js";
@@ -218,7 +218,8 @@ class TableCommitter implements Committer {
   /** The folder treats the tables that lie elsewhere as it treats sinks. */
   #beginFolder(request: PublishRequest, afterStep: AfterStep): Promise<FolderCommit> {
     const elsewhere = this.#tables.filter(hasOwnStorage).map(({ name }) => name);
-    const isHere = ({ name = "part" }: { readonly name?: string }): boolean => !elsewhere.includes(name);
+    const isHere = ({ name = "part" }: { readonly name?: string }): boolean =>
+      !elsewhere.some((each) => name === each || name === mergeOutputOf(each));
     const rest = {
       ...request,
       tables: request.tables!.filter(isHere),

@@ -3,7 +3,7 @@
  * the declaration, so that no task has to read the log for them.
  */
 import { type StoredForm, withStoredForms } from "@fanfold/formats";
-import { isInCatalog, type OutputOptions, type Writer, type WriterSpec } from "@fanfold/job";
+import { type ColumnSpec, isInCatalog, type OutputOptions, type Writer, type WriterSpec } from "@fanfold/job";
 import type { WritingTask } from "../output/updates/upgrade-forms.js";
 
 type WithBasis = { readonly basis?: OutputOptions["basis"] | undefined };
@@ -24,10 +24,10 @@ export function writerIn(options: WithBasis, output: string | undefined, writer:
   if (!isInCatalog(writer)) return withStoredForms(writer, formsIn(options, output));
   const description = descriptionIn(options, output);
   if (description === undefined) return writer;
-  return withStoredForms(
-    { ...writer, table: { ...writer.table, description } },
-    JSON.parse(description).forms,
-  );
+  const { forms, fields }: { forms: StoredForm[]; fields: ColumnSpec[] } = JSON.parse(description);
+  // A merge compares the job's values with stored ones, so they must have the table's types.
+  const own = writer.table.upsert && { fields };
+  return withStoredForms({ ...writer, ...own, table: { ...writer.table, description } } as WriterSpec, forms);
 }
 
 /** Makes a task write the names and types of its tables. */

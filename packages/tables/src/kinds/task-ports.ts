@@ -94,5 +94,6 @@ export function taskPorts(
 
 /** Returns the kind of a table that has a `sink`. Without a description, as in a trial, the rows go to a plain file. */
 function placingKindOf(writer: InternalWriterSpec): TableKind | undefined {
-  return "table" in writer && writer.table?.description !== undefined ? writer.table : undefined;
+  const table = "table" in writer ? writer.table : undefined;
+  return table?.description !== undefined && table.upsert === undefined ? table : undefined;
 }

@@ -1,9 +1,10 @@
 /** A task of a merge, and the values that its phases pass on. */
 import type { MergeCounts, SkippedInput } from "@fanfold/job";
-import type { Absence, Row } from "@fanfold/tables";
-import type { Snapshot } from "../log/snapshot.js";
+import type { Absence } from "../kinds/absent-fields.js";
+import type { Row } from "../kinds/merge-columns.js";
+import type { MergeFile, NewFile } from "../kinds/merge-table.js";
 import type { KeySummary } from "./key-summary.js";
-import type { MergeFile, MergeFiles, NewFile } from "./merge-files.js";
+import type { MergeFiles } from "./merge-files.js";
 
 export interface PhaseTask {
   readonly groups: Iterable<readonly [key: unknown, values: Iterable<unknown>]>;
@@ -16,8 +17,6 @@ export interface PhaseTask {
   /** Whether the later of two changes with equal `newer` wins. */
   readonly isOrdered?: boolean;
   readonly skipped: SkippedInput | undefined;
-  /** Returns the version to merge into; undefined if none of its rows stay anyway. */
-  snapshot(): Promise<Snapshot | undefined>;
 }
 
 /** The result of one task of the first phase. */
@@ -48,13 +47,13 @@ export interface Summary extends KeySummary {
   readonly skipped?: SkippedInput;
 }
 
-/** The part of a row that an update or a sync needs. A deletion has none. */
+/** The part of a row that an update, a sync or `combine` needs. A deletion has none. */
 export interface Content {
   /** Equal for rows with equal values in the job's columns. */
   readonly digest: string;
   /** Set for `within`, if the row may be in one of the job's groups. */
   readonly group?: string;
-  /** Set for an update. */
+  /** Set if the new row is made of both. */
   readonly row?: Row;
 }
 

@@ -1,5 +1,5 @@
 /**
- * Merges a job's rows into a Delta table by key, in phases with a shuffle before each.
+ * Merges a job's rows into a table by key, in phases with a shuffle before each.
  *
  * The job's rows are first written as files of the table. What remains is to remove the losers: of all rows with one key, in those
  * files and in the table's, only the newest stays. So only keys are shuffled after the first phase, and rewriting a file only
@@ -14,7 +14,7 @@
  * | groups | only for `within`: the places of rows whose key the job lacks, by group | those in the job's groups, and the other losers |
  * | rewrite | each file with its losers | what becomes of the file |
  *
- * `update` and `sync` also compare the rows, and so have their own rules for the losers (`merge-differences.ts`).
+ * `update`, `sync` and `combine` also use the stored rows, and so have their own rules for the losers (`merge-differences.ts`).
  *
  * The phases run as stages of the job. After a conflict, the worker that commits runs all but the first again (`table-merge.ts`).
  */
@@ -27,22 +27,13 @@ import {
   type Key,
   tiedChangesProblem,
 } from "@fanfold/job";
-import {
-  type Absence,
-  absentInBoth,
-  type Change,
-  hasPadding,
-  type MergeColumns,
-  type Row,
-} from "@fanfold/tables";
-import type { AddAction } from "../log/actions.js";
-import type { Snapshot } from "../log/snapshot.js";
-import { boundsOfFile } from "../read/file-choice.js";
-import { columnOfField, columnsOf } from "../schema/delta-schema.js";
-import { inUtc } from "../schema/partition-zones.js";
+import { type Absence, absentInBoth } from "../kinds/absent-fields.js";
+import { type Change, counterOf, hasPadding, type MergeColumns, type Row } from "../kinds/merge-columns.js";
+import type { ListedFile, MergeTable, MergeVersion, StoredFile } from "../kinds/merge-table.js";
+import type { MergeStep } from "../kinds/table-code.js";
 import { KeySummaries, type KeySummary, mayHaveKey, mayHoldKeys } from "./key-summary.js";
 import { contentsOf, findDifferences, findInGroups, noCounts } from "./merge-differences.js";
-import { isOfTable, type MergeFile, RowWriter } from "./merge-files.js";
+import { isOfTable, MergeFiles, RowWriter, type Workplace } from "./merge-files.js";
 import { noteErased } from "./merge-losses.js";
 import {
   type Changes,
@@ -54,7 +45,6 @@ import {
   type Summary,
 } from "./merge-task.js";
 import { digestOf } from "./row-digest.js";
-import { paddedColumnsOf } from "./text-lengths.js";
 
 interface Share {
   readonly summary: Summary;
@@ -68,9 +58,9 @@ interface Share {
 async function changes(task: PhaseTask): Promise<void> {
   const { emit, index, partitions, rest, files } = task;
   const { columns } = files;
-  const { mode, within } = columns.upsert;
+  const { within } = columns.upsert;
   const [ofKeys, ofGroups] = [new KeySummaries(columns.keys.length), new KeySummaries(columns.within.length)];
-  const groupOf = within && columns.storedKeys(paddedColumnsOf(await task.snapshot()), within);
+  const groupOf = within && columns.storedKeys((await files.table.version())?.padded ?? [], within);
   const writer = new RowWriter(files, index);
   let keys = 0;
   let absent: readonly Absence[] | undefined;
@@ -80,7 +70,7 @@ async function changes(task: PhaseTask): Promise<void> {
   for await (const [key, [isDeletion, cells]] of newestChanges(task, see)) {
     const [role, fields] = isDeletion
       ? (["deletions", columns.compared] as const)
-      : ([mode === "update" ? "updates" : "rows", columns.fields] as const);
+      : ([columns.usesStoredRows ? "updates" : "rows", columns.fields] as const);
     const row = Object.fromEntries(fields.map(({ name }, at) => [name, cells[at]]));
     await writer.write(role, row);
     ofKeys.addKey(key);
@@ -104,7 +94,7 @@ interface Winner {
 
 /** Yields each key with its newest row. A shuffle keeps the order of a key's rows. The keys in one group differ at most in final blanks. */
 async function* newestChanges(
-  { groups, files: { columns }, snapshot, isOrdered }: PhaseTask,
+  { groups, files: { columns, table }, isOrdered }: PhaseTask,
   see: (change: Change) => void,
 ): AsyncGenerator<readonly [key: unknown, change: Change]> {
   let padded: readonly string[] | undefined;
@@ -116,7 +106,7 @@ async function* newestChanges(
       let [key, name] = [unpadded, ""];
       // Few keys end with a blank, so most tasks need not read the log.
       if (cells.some(hasPadding)) {
-        padded ??= paddedColumnsOf(await snapshot());
+        padded ??= (await table.version())?.padded ?? [];
         key = columns.keyOf(cells, padded);
         name = [key]
           .flat()
@@ -133,6 +123,7 @@ async function* newestChanges(
       // A tie matters only if no later change is newer.
       if (isTied)
         throw refusal(
+          columns,
           tiedChangesProblem(
             shownKey(columns, key),
             columns.newer.map(({ name }) => name),
@@ -152,7 +143,8 @@ function compareChanges(
   if (columns.newer.length > 0)
     return compareKeys(columns.rankOfChange(one) as Key, columns.rankOfChange(other) as Key);
   throw refusal(
-    `several rows have the key ${shownKey(columns, key)}. Keep one row per key${columns.upsert.mode === "sync" ? "" : ", or say with newer which one wins"}`,
+    columns,
+    `several rows have the key ${shownKey(columns, key)}. Keep one row per key${columns.upsert.mode === "sync" || columns.upsert.combine ? "" : ", or say with newer which one wins"}`,
   );
 }
 
@@ -161,16 +153,15 @@ function shownKey({ upsert }: MergeColumns, key: unknown): string {
   return `(${upsert.key.join(", ")})=(${shown.join(", ")})`;
 }
 
-function refusal(problem: string): FanfoldError {
-  return new FanfoldError("VALUE_UNSUPPORTED", `delta(): ${problem}`, { details: { retry: "never" } });
+function refusal({ format }: MergeColumns, problem: string): FanfoldError {
+  return new FanfoldError("VALUE_UNSUPPORTED", `${format}(): ${problem}`, { details: { retry: "never" } });
 }
 
 async function chooseFiles({
   groups,
   emit,
   partitions,
-  files: { columns },
-  snapshot,
+  files: { columns, table },
   skipped,
 }: PhaseTask): Promise<void> {
   const { mode, within } = columns.upsert;
@@ -186,16 +177,16 @@ async function chooseFiles({
     }
   }
   if (parts.length === 0 && mode === undefined) return;
-  const [summary, table] = [
+  const [summary, version] = [
     {
       ...ofKeys.end(1),
       ...(within && { groups: ofGroups.end(1) }),
       ...(absent && { absent }),
       ...(skipped && { skipped }),
     },
-    await snapshot(),
+    await table.version(),
   ];
-  const stored = table === undefined ? [] : storedFilesOf(table, columns, summary);
+  const stored = await storedFilesOf(version, columns, summary);
   // Files are numbered by their position, which is the same if a lost task runs again and writes another time into its rows.
   const all = [
     ...parts.sort((one, other) => one.index - other.index).flatMap(({ files }) => files),
@@ -214,46 +205,30 @@ async function chooseFiles({
     emit(index, {
       summary,
       outcomes,
-      isContested: stored.length > 0,
-      padded: paddedColumnsOf(table),
+      isContested: stored.length > 0 || columns.upsert.combine !== undefined,
+      padded: version?.padded ?? [],
     } satisfies Share);
 }
 
 /** Returns the files of a table version that the merge may change, by their partition values and statistics. */
-export function storedFilesOf(snapshot: Snapshot, columns: MergeColumns, summary: Summary): MergeFile[] {
-  const adjust = inUtc(snapshot, columnsOf(snapshot), { timeZone: columns.timeZone, warn: undefined });
-  const hasKeys = fileTest(snapshot, columns.keys, summary);
-  const hasGroups = summary.groups
-    ? fileTest(snapshot, columns.within, summary.groups)
-    : () => columns.upsert.mode === "sync";
-  return [...snapshot.files]
-    .sort(([one], [other]) => compareKeys(one, other))
-    .flatMap(([, logged]): MergeFile[] => {
-      const file = adjust(logged);
-      if (!hasGroups(file) && !hasKeys(file)) return [];
-      const { stats: _stats, tags: _tags, ...add }: AddAction = logged;
-      return [{ role: "stored", add, partition: file.partitionValues }];
-    });
-}
-
-function fileTest(
-  snapshot: Snapshot,
-  fields: readonly ColumnSpec[],
-  { ranges }: KeySummary,
-): (file: AddAction) => boolean {
-  const logged = columnsOf(snapshot);
-  const declared = fields.map((field) => ({
-    field,
-    column: logged.find(({ name }) => name === field.name) ?? columnOfField(field, false),
-  }));
-  const padded = paddedColumnsOf(snapshot);
-  return (file) => {
-    const boundsOf = boundsOfFile(file, declared);
-    const bounds = fields.map(({ name }) =>
-      padded.includes(name) ? unpaddedBounds(boundsOf(name)) : boundsOf(name),
+export async function storedFilesOf(
+  version: MergeVersion | undefined,
+  columns: MergeColumns,
+  summary: Summary,
+): Promise<StoredFile[]> {
+  if (version === undefined) return [];
+  const mayHold = (listed: ListedFile, fields: readonly ColumnSpec[], { ranges }: KeySummary): boolean =>
+    mayHoldKeys(
+      ranges,
+      listed
+        .boundsOf(fields)
+        .map((bounds, at) => (version.padded.includes(fields[at]!.name) ? unpaddedBounds(bounds) : bounds)),
     );
-    return mayHoldKeys(ranges, bounds);
-  };
+  const hasGroups = (listed: ListedFile): boolean =>
+    summary.groups ? mayHold(listed, columns.within, summary.groups) : columns.upsert.mode === "sync";
+  return (await version.files())
+    .filter((each) => hasGroups(each) || mayHold(each, columns.keys, summary))
+    .map(({ file }) => file);
 }
 
 /** Lowers the minimum of texts so that it holds without their final blanks. A control character sorts before a blank. */
@@ -325,7 +300,7 @@ async function findLosers({ groups, emit, rest }: PhaseTask): Promise<void> {
   if (erased.size > 0) emit(0, { erased: [...erased].sort() } satisfies Outcome);
 }
 
-async function rewrite({ groups, emit, count, files, snapshot }: PhaseTask): Promise<void> {
+async function rewrite({ groups, emit, count, files }: PhaseTask): Promise<void> {
   for (const [number, values] of groups) {
     if (number === 0) {
       for (const outcome of values as Iterable<Outcome>) {
@@ -348,12 +323,7 @@ async function rewrite({ groups, emit, count, files, snapshot }: PhaseTask): Pro
     if (losers.length > 0 && "file" in outcome && isOfTable(outcome.file)) {
       const isDropped = (row: number): boolean =>
         ((losers[Math.floor(row / 8)] ?? 0) & (1 << (row % 8))) !== 0;
-      const table = files.columns.whole.some(({ nested }) => nested) ? await snapshot() : undefined;
-      const logged = table === undefined ? [] : columnsOf(table);
-      outcome = {
-        ...outcome,
-        kept: await files.rewrite([outcome.file], `rewritten ${number}`, isDropped, logged),
-      };
+      outcome = { ...outcome, kept: await files.rewrite([outcome.file], `rewritten ${number}`, isDropped) };
     }
     emit(number, outcome);
   }
@@ -365,8 +335,23 @@ export const phases: Readonly<
   changes,
   files: chooseFiles,
   keys: readKeys,
-  winners: (task) =>
-    task.files.columns.upsert.mode === undefined ? findLosers(task) : findDifferences(task),
+  winners(task) {
+    const { mode, combine } = task.files.columns.upsert;
+    return (mode ?? combine) ? findDifferences(task) : findLosers(task);
+  },
   groups: findInGroups,
   rewrite,
 };
+
+/** Runs one phase in one task. */
+export async function runPhase(
+  table: MergeTable,
+  { phase, output, isOrdered = false, skipped }: MergeStep & Pick<PhaseTask, "skipped">,
+  task: Omit<PhaseTask, "files" | "skipped"> & Workplace,
+): Promise<void> {
+  const files = new MergeFiles(table, task);
+  const count: PhaseTask["count"] = (name, rows) => task.count(counterOf(output, name), rows);
+  await phases[phase as keyof typeof phases]({ ...task, count, files, skipped, isOrdered }).finally(() =>
+    files.close(),
+  );
+}

@@ -1,13 +1,14 @@
 /**
- * Finds the losers of an update or a sync. A stored row that equals the job's row wins, so that its file is not rewritten.
+ * Finds the losers of an update, a sync or `combine`. A stored row that equals the job's row wins, so that its file is not rewritten.
  *
  * A sync shuffles only digests. An update shuffles the rows that may match, and writes each changed row to a new file, with the
  * stored values of the other columns. Both sides are read from files with the same types, so equal values have the same form.
  */
 import { type ColumnSpec, compareKeys, type Key, type MergeCounts, syncMayDelete } from "@fanfold/job";
-import { type MergeColumns, type Row, unpadded } from "@fanfold/tables";
+import { type MergeColumns, type Row, unpadded } from "../kinds/merge-columns.js";
+import type { MergeFile } from "../kinds/merge-table.js";
 import { mayHaveKey } from "./key-summary.js";
-import { type MergeFile, RowWriter } from "./merge-files.js";
+import { RowWriter } from "./merge-files.js";
 import { noteErased } from "./merge-losses.js";
 import {
   type Content,
@@ -39,7 +40,9 @@ export function contentsOf(
   { role }: MergeFile,
   { summary, padded }: { readonly summary: Summary; readonly padded: readonly string[] },
 ): Contents | undefined {
-  const { mode, within, key } = columns.upsert;
+  const { mode, within, key, combine } = columns.upsert;
+  if (combine)
+    return { fields: columns.fields, mayBeSynced: () => false, of: (row) => ({ digest: "", row }) };
   if (mode === undefined || role === "deletions") return undefined;
   const given = columns.fields.map(({ name }) => name);
   const kept = (summary.absent ?? []).flatMap((absence) =>
@@ -109,7 +112,8 @@ class Differences {
       );
       const own = places.find(([, , isStored]) => !isStored);
       const stored = places.filter((place) => place !== own);
-      if (files.columns.upsert.mode === "update") await (own && this.#update(own, stored));
+      if (files.columns.upsert.combine) await (own && this.#combine(own, stored));
+      else if (files.columns.upsert.mode === "update") await (own && this.#update(own, stored));
       else if (own !== undefined) this.#sync(own, stored);
       else for (const place of stored) this.#deleteUnmatched(place);
     }
@@ -131,6 +135,17 @@ class Differences {
       this.#send(file, row);
       if (own !== undefined) await this.#updated.write("rows", { ...content!.row, ...own.row });
     }
+  }
+
+  async #combine(own: Place, stored: readonly Place[]): Promise<void> {
+    let row = own[4]!.row!;
+    this.#counts[stored.length === 0 ? "inserted" : "updated"] += 1;
+    for (const place of stored) {
+      row = this.#task.files.columns.combined(place[4]!.row!, row);
+      noteErased(this.#erased, own, place);
+      this.#send(place[0], place[1]);
+    }
+    await this.#updated.write("rows", row);
   }
 
   #sync(own: Place, stored: readonly Place[]): void {

@@ -1,6 +1,6 @@
 /** Judges what a merge deletes or erases although the job's rows may not mean it. */
 import { FanfoldError, skippedSyncWarning, syncMayDelete, type Warning, withCode } from "@fanfold/job";
-import type { MergeColumns } from "@fanfold/tables";
+import type { MergeColumns } from "../kinds/merge-columns.js";
 import type { Outcome, Place } from "./merge-task.js";
 
 export interface Losses {
