@@ -27,6 +27,68 @@ function overtaking(table: string): <T>(row: T) => Promise<T> {
   };
 }
 
+describe("combine", () => {
+  const totals = {
+    page: "string",
+    hits: "int32?",
+    spent: "decimal(20,2)?",
+    first: "date?",
+    note: "string",
+  } as const;
+  const output = delta({
+    fields: totals,
+    upsert: "page",
+    combine: { hits: "sum", spent: "sum", first: "min" },
+  });
+  const day = (text: string): Date => new Date(`2026-03-${text}`);
+
+  it("adds the rows of each key once, exactly, and without their missing values", async () => {
+    const { table } = new Project();
+    const add = (once: string, ...rows: object[]) =>
+      from(rows).save(table, output, { ...append, name: "add", once });
+    await add(
+      "a",
+      { page: "/", hits: 1, spent: "900719925474099.93", first: day("02"), note: "a" },
+      { page: "/b", note: "a" },
+    );
+    for (const _ of ["run", "repeat"])
+      await add(
+        "b",
+        { page: "/", hits: 2, spent: "-0.94", first: day("01"), note: "b" },
+        { page: "/b", hits: 5, note: "b" },
+      );
+    await add("c", { page: "/", note: "c" });
+    await expect(add("d", { page: "/", hits: 2 ** 31 - 2, note: "d" })).rejects.toThrow("hits");
+    expect(
+      await from(table, delta({ fields: totals }))
+        .orderBy("page")
+        .toArray(),
+    ).toEqual([
+      { page: "/", hits: 3, spent: "900719925474098.99", first: day("01"), note: "c" },
+      { page: "/b", hits: 5, note: "b" },
+    ]);
+  });
+
+  it("is refused for a run whose repeat would add again", async () => {
+    await expect(from([{ page: "/", note: "" }]).save(new Project().table, output, append)).rejects.toThrow(
+      "would add the rows again",
+    );
+  });
+});
+
+it("force gives a table other columns and partitions, and keeps its earlier version", async () => {
+  const { table } = await stocked();
+  const [wider, row] = [{ id: "bigint", floor: "int32" } as const, { id: 2n ** 60n, floor: 3 }];
+  await from([row]).save(table, delta({ fields: wider, partitionBy: ["floor"] }), { force: true });
+  await from([{ id: 1n, floor: 3 }]).save(
+    table,
+    delta({ fields: wider, partitionBy: ["floor"], upsert: "id" }),
+    append,
+  );
+  expect(await from(table).orderBy("id").toArray()).toEqual([{ id: 1n, floor: 3 }, row]);
+  expect(await from(table, delta({ fields, version: 0 })).toArray()).toEqual(books(1, 2, 3));
+});
+
 describe("a sync", () => {
   it.each([{}, { within: "shelf" }] as const)(
     "deletes nothing after a skipped file, also if it merges again: %o",

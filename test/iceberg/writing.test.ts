@@ -231,7 +231,7 @@ result = [table.format_version, table.metadata.next_row_id, sorted(map(str, tabl
     ] as const;
     for (const [options, text] of misfits)
       await expectFailure(
-        unread.save(iceberg({ table, ...(options as { fields: typeof fields }) }), { force: true }),
+        unread.save(iceberg({ table, ...(options as { fields: typeof fields }) }), { mode: "append" }),
         "OUTPUT_EXISTS",
         text,
       );
@@ -243,7 +243,6 @@ result = [table.format_version, table.metadata.next_row_id, sorted(map(str, tabl
     );
     await from(rowsAt("2026-03-01", "b", 2)).save(iceberg({ table, fields }), { mode: "append" });
     expect(await ids()).toEqual([1, 2]);
-    expect(() => iceberg({ table, fields, upsert: ["id"] } as never)).toThrow("cannot merge");
     const invalid = iceberg({ table: `${table}_new`, fields, partitionBy: ["hour(shop)"] });
     await expectFailure(unread.save(invalid), "JOB_INVALID", "hour(shop)");
     expect(await python('result = catalog.table_exists(name + "_new")')).toBe(false);

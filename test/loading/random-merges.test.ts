@@ -3,10 +3,13 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { delta, from, jsonLines, type Rows, type SaveOptions, type SaveResult } from "fanfold";
+import { iceberg } from "fanfold/iceberg";
 import { postgres, postgresSink } from "fanfold/postgres";
 import pg from "pg";
 import { afterAll, beforeAll, describe, expect, it, onTestFailed, vi } from "vitest";
 import { tempFolder } from "../harness/fanfold-process.js";
+import { canTestPyiceberg } from "../iceberg/oracles.js";
+import { testCatalog } from "../iceberg/test-catalog.js";
 import { hasPostgres, leftoversQuery, PostgresServer } from "../postgres/postgres-server.js";
 import { seeds } from "../sweeps.js";
 import { Draws } from "../tables/draws.js";
@@ -65,7 +68,7 @@ async function run(trial: Trial, target: Target, refusal: RegExp | false): Promi
   const after = await target.state();
   if (result !== undefined) {
     checkRows(trial, [before, after], result);
-    // Delta's tasks count a merge, so a repetition at the commit is not counted.
+    // The tasks count a merge, so a repetition at the commit is not counted.
     const isRepeated =
       meanwhile.length > 0 && result.warnings.join().includes("counters describe the first merge");
     if (!isRepeated) checkCounters(trial, [before, after], result);
@@ -84,6 +87,24 @@ it.each(seeds({ sample: 10, full: 150 }))("a merge into Delta does what was aske
     return { rows: tableOf(rows), children: 0 };
   };
   await run(trial, { read, save, saveAsOther: save, state }, trial.meanwhile.length > 0 && /has changed/);
+});
+
+describe.skipIf(!canTestPyiceberg())("a merge into Iceberg", { tags: ["breadth"] }, () => {
+  const oracles = testCatalog("a disk");
+
+  it.each(seeds({ sample: 10, full: 150 }))("does what was asked: seed %i", async (seed) => {
+    const [trial, table] = [drawTrial(new Draws(seed), false), `shop.t${seed}`];
+    await from(trial.stored).save(iceberg({ table, fields, partitionBy: seed % 2 ? ["doc"] : [] }));
+    const save = (rows: Rows<Change>, options: MergeOptions, more: SaveOptions = {}): Promise<SaveResult> =>
+      rows.save(iceberg({ table, fields, ...options }), { ...more, mode: "append" });
+    const state = async (): Promise<State> => {
+      const rows = (await oracles.pyiceberg.rows(table)) as Row[];
+      expect(rows).toHaveLength(tableOf(rows).size);
+      return { rows: tableOf(rows), children: 0 };
+    };
+    const read = (): Rows<Row> => from(iceberg({ table, fields }));
+    await run(trial, { read, save, saveAsOther: save, state }, trial.meanwhile.length > 0 && /has changed/);
+  });
 });
 
 describe.skipIf(!hasPostgres)("a merge into PostgreSQL", () => {
