@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { againstTable, measureAgainst } from "./against.js";
 import { measureAlgorithms } from "./algorithms.js";
 import { parseSize } from "./byte-sizes.js";
+import { measureChanges } from "./changes.js";
 import type { Contender } from "./contender.js";
 import { type ContestResult, runContest } from "./contest.js";
 import { shareNames } from "./cpu-shares.js";
@@ -57,7 +58,27 @@ try {
   process.exitCode = 2;
 }
 
+/** The benchmarks that return their tables as a text. */
+const tabled = {
+  incremental: measureIncremental,
+  delta: measureDelta,
+  algorithms: measureAlgorithms,
+  everyday: measureEveryday,
+  remote: measureRemote,
+  slots: measureSlots,
+  iceberg: measureIceberg,
+  kafka: measureKafka,
+  changes: measureChanges,
+  loading: measureLoading,
+  "small-loads": measureSmallLoads,
+  instants: measureInstants,
+  savings: measureSavings,
+} as const;
+
+const isTabled = (verb: string): verb is keyof typeof tabled => Object.hasOwn(tabled, verb);
+
 async function bench(options: BenchOptions): Promise<number> {
+  if (isTabled(options.verb)) return printed(await tabled[options.verb](options, progress));
   switch (options.verb) {
     case "gen":
       return generate(options);
@@ -82,40 +103,16 @@ async function bench(options: BenchOptions): Promise<number> {
       return parquetSuite("bound", { ...options, memory: options.memory ?? "16M" }, progress);
     case "memory":
       return report(await measureMemory(options, progress), options, memoryTable);
-    case "incremental":
-      return printed(await measureIncremental(options, progress));
-    case "delta":
-      return printed(await measureDelta(options, progress));
-    case "algorithms":
-      return printed(await measureAlgorithms(options, progress));
-    case "everyday":
-      return printed(await measureEveryday(options, progress));
-    case "remote":
-      return printed(await measureRemote(options, progress));
-    case "slots":
-      return printed(await measureSlots(options, progress));
     case "large":
       return measureLarge(options, progress);
     case "loop":
       return printed(await measureLoop(options));
-    case "iceberg":
-      return printed(await measureIceberg(options, progress));
-    case "kafka":
-      return printed(await measureKafka(options, progress));
-    case "loading":
-      return printed(await measureLoading(options, progress));
-    case "small-loads":
-      return printed(await measureSmallLoads(options, progress));
     case "keys":
       return printed(await measureManyKeys(options.dir));
-    case "instants":
-      return printed(await measureInstants(options, progress));
     case "kernels":
       return kernels(options);
     case "switches":
       return measureSwitches(options, progress);
-    case "savings":
-      return printed(await measureSavings(options, progress));
     case "peers":
       return report(await runWorks(workNames, options), options, targetsTable);
     case "headline":

@@ -55,6 +55,7 @@ export type Verb =
   | "incremental"
   | "delta"
   | "loading"
+  | "changes"
   | "kafka"
   | "iceberg"
   | "small-loads"
@@ -104,6 +105,7 @@ export const verbs: readonly Verb[] = [
   "incremental",
   "delta",
   "loading",
+  "changes",
   "kafka",
   "iceberg",
   "small-loads",
@@ -148,6 +150,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   delta             lists a Delta log of 100,000 files, and reads a table against its Parquet files; needs deltalake
   kafka             a topic into a Delta table, beside Spark and a plain consumer, and the delay of a schedule; needs .ci/install --all
   iceberg           a scan of a table beside its plain files, and the planning of one day beside pyiceberg; needs .ci/install
+  changes           change events into Delta and Iceberg tables, against Spark, deltalake and pyiceberg; needs .ci/install --all
   loading           a run without new files, and merges into a Delta table against deltalake and Delta Spark; needs deltalake
   small-loads       many small loads into a Delta table with compact and vacuum: its files, and the CPU time of a run
   keys              more than 2^24 different keys in one partition: spilled, and right
@@ -184,6 +187,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
                     large: csv (the default) or parquet
   --rows N          h2o, clicks, windows, events, documents, bound, etl: rows of the large tables (10000000, 10000000, 2000000, 400000, 100000, 1000000, 1000000);
                     kafka: messages (10000000)
+                    changes: rows of the table (10000000), with a tenth as many events
                     loading: rows of the table (20000000), with one loaded file for each 200
                     small-loads: the number of loads (2000)
   --checkout DIR    against, tpch, h2o, clicks, windows, events, documents, bound, etl, large: another built checkout to compare with
