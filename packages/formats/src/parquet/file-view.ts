@@ -2,6 +2,7 @@
  * Lets a table format with a transaction log, such as Delta Lake, decide which columns and rows one of its
  * Parquet files has.
  */
+import { Utf8Texts } from "@fanfold/records";
 import type { SchemaElement, SchemaTree } from "hyparquet";
 import type { ColumnType } from "../columns/column-types.js";
 import type { StoredCells } from "../columns/table-columns.js";
@@ -86,8 +87,22 @@ export function keptRows({ isDeleted }: FileView, from: number, to: number): rea
 /** Returns the cells of some rows, given those of all rows from `from` on. */
 export function cellsOfRows(cells: StoredCells, rows: readonly number[], from: number): StoredCells {
   const { values, indices } = cells;
-  if (indices !== undefined)
-    return { ...cells, indices: new Int32Array(rows.map((row) => indices[row - from]!)) };
-  const all = "toArray" in values ? values.toArray() : values;
-  return { values: rows.map((row) => all[row - from]) };
+  if (indices !== undefined) return { ...cells, indices: picked(indices, rows, from) };
+  if (values instanceof Utf8Texts) {
+    const { bounds, bytes, isAscii } = values;
+    const pairs = picked(new BigInt64Array(bounds.slice(0, 2 * values.length).buffer), rows, from);
+    return { values: new Utf8Texts(bytes, new Int32Array(pairs.buffer), { isAscii }) };
+  }
+  if (ArrayBuffer.isView(values)) return { values: picked(values as unknown as Int32Array, rows, from) };
+  return { values: rows.map((row) => values[row - from]) };
+}
+
+/** Copies whole runs of rows, because few are deleted as a rule, and no value is boxed that way. */
+function picked<T extends Int32Array | BigInt64Array>(values: T, rows: readonly number[], from: number): T {
+  const result = new (values.constructor as new (length: number) => T)(rows.length);
+  for (let start = 0, end = 1; start < rows.length; start = end++) {
+    while (end < rows.length && rows[end] === rows[end - 1]! + 1) end += 1;
+    result.set(values.subarray(rows[start]! - from, rows[end - 1]! + 1 - from) as never, start);
+  }
+  return result;
 }
