@@ -69,7 +69,7 @@ export {
   parquetBatches,
   parquetSpans,
 } from "./parquet/parquet-records.js";
-export { isFlat } from "./parquet/parquet-values.js";
+export { isFlat, meaningOf } from "./parquet/parquet-values.js";
 export { fixedBytesOf, microsOfTime, uuidBytes } from "./parquet/stored-leaves.js";
 export { hasStoredForms } from "./parquet/stored-schema.js";
 export { quotedStart } from "./quoted-start.js";

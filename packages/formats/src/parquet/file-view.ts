@@ -4,6 +4,7 @@
  */
 import { Utf8Texts } from "@fanfold/records";
 import type { SchemaElement, SchemaTree } from "hyparquet";
+import type { FileMetaData, SchemaElement, SchemaTree } from "hyparquet";
 import type { ColumnType } from "../columns/column-types.js";
 import type { StoredCells } from "../columns/table-columns.js";
 import type { StoredColumn, StoredType } from "../columns/table-rows.js";
@@ -25,6 +26,8 @@ export type ViewColumn =
       readonly reshape?: ((value: unknown) => unknown) | undefined;
       /** The type of the values that `reshape` returns. The file may have other names for their parts. */
       readonly reshaped?: StoredType["nested"];
+      /** The leaves whose annotation differs from the table's type, each with the element by which it is read. */
+      readonly retyped?: ReadonlyMap<SchemaElement, SchemaElement>;
     }
   | ({ readonly name: string } & Constant);
 
@@ -38,6 +41,14 @@ export interface Constant {
 export interface SourcedColumn extends StoredColumn {
   readonly tree?: SchemaTree;
   cells?(from: number, to: number): StoredCells;
+}
+
+/** Returns a footer whose leaves have the table's types. The given one may be cached, so it is not changed. */
+export function retypedFooter(footer: FileMetaData, view: FileView | undefined): FileMetaData {
+  const columns = view?.columns(footer.schema) ?? [];
+  const retyped = new Map(columns.flatMap((each) => ("stored" in each ? [...(each.retyped ?? [])] : [])));
+  if (retyped.size === 0) return footer;
+  return { ...footer, schema: footer.schema.map((element) => retyped.get(element) ?? element) };
 }
 
 /**

@@ -21,6 +21,7 @@ import type {
 } from "hyparquet";
 import { corrupt, unsupported } from "../file-errors.js";
 import { leafKey } from "./chosen-leaves.js";
+import { type FileView, retypedFooter } from "./file-view.js";
 import { kernelSnappy } from "./page-kernel.js";
 import { PageRooms } from "./page-rooms.js";
 import { dropUnorderedBounds, renameEqualColumns } from "./parquet-footer.js";
@@ -83,17 +84,19 @@ export function parquetEnds(range: InputFile["range"]): ByteSpan[] {
 }
 
 /** @throws `INPUT_UNSUPPORTED` for a file of another kind, `INPUT_CORRUPT` for one that is damaged. */
-export async function openParquet(file: InputFile, head: Buffer): Promise<ParquetFile> {
+export async function openParquet(file: InputFile, head: Buffer, view?: FileView): Promise<ParquetFile> {
   const { path, fileBytes } = file.range;
   if (head.toString("latin1", 0, magic.length) !== magic) throw unsupported(path, otherThanParquet(head));
   const library = await parquetLibrary();
   const buffer = { byteLength: fileBytes, slice: slicesOf(file) };
   try {
-    const metadata = await footerOf(file, () => readFooter(library, buffer));
-    if (metadata.schema.slice(1).some(({ name }) => typeof name !== "string"))
+    const footer = await footerOf(file, () => readFooter(library, buffer));
+    if (footer.schema.slice(1).some(({ name }) => typeof name !== "string"))
       throw new Error("a column has no name");
-    const found = library.parquetSchema(metadata);
-    const root = renameEqualColumns(metadata, found) ? library.parquetSchema(metadata) : found;
+    const found = library.parquetSchema(footer);
+    const isRenamed = renameEqualColumns(footer, found);
+    const metadata = retypedFooter(footer, view);
+    const root = isRenamed || metadata !== footer ? library.parquetSchema(metadata) : found;
     const plainSchema = library.parquetSchema({ schema: plainElements(root) });
     return {
       library,

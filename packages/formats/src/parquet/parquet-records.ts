@@ -78,7 +78,7 @@ export async function* parquetBatches(
 ): AsyncGenerator<RecordBatch, void, undefined> {
   const { file, memory = new MemoryBudget(memoryBytesUsual) } = input;
   const { path, start, end } = file.range;
-  const opened = await openParquet(file, input.head);
+  const opened = await openParquet(file, input.head, input.view);
   const warn = withPrefix(`${inputName(path)}: `, input.warn);
   const { table, columns, wanted, rowGroups } = layoutOf(opened, spec, file.range, warn, input);
   const groups = rowGroups.filter((group) => group.start >= start && group.start < end);
@@ -123,7 +123,7 @@ export async function parquetSpans(
   request: Pick<ParquetInput, "reads" | "paths" | "where" | "view">,
 ): Promise<ByteSpan[]> {
   const { file, head, close } = await openRange(range, true);
-  const opened = await openParquet(file, head).finally(close);
+  const opened = await openParquet(file, head, request.view).finally(close);
   const { wanted, rowGroups } = layoutOf(opened, spec, range, () => undefined, request);
   return rowGroups
     .filter(({ start }) => start >= range.start && start < range.end)
@@ -191,7 +191,7 @@ export async function describeParquet(
   spec: TableSpec,
   input: Pick<ParquetInput, "file" | "head" | "where" | "view">,
 ): Promise<FileLook> {
-  const opened = await openParquet(input.file, input.head);
+  const opened = await openParquet(input.file, input.head, input.view);
   const { table, rowGroups } = layoutOf(opened, spec, input.file.range, () => undefined, input);
   const { length } = opened.metadata.row_groups;
   const skipped = length - rowGroups.length;

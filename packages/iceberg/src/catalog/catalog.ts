@@ -27,7 +27,8 @@ export interface Commit {
 }
 
 export interface LoadOptions {
-  readonly purpose?: "rows";
+  /** Only `expiry` loads the log of snapshots. */
+  readonly purpose?: "rows" | "expiry";
   /**
    * Is given the table with only the latest snapshot of each branch and tag. The others are most of an old table's metadata, and are
    * loaded only if it returns true. Without it, all are loaded.
@@ -36,6 +37,7 @@ export interface LoadOptions {
 }
 
 const onlyRefs = "?snapshots=refs";
+const asksForCredentials = { "x-iceberg-access-delegation": "vended-credentials" } as const;
 
 let latest: { readonly settings: string; readonly catalog: Catalog } | undefined;
 
@@ -44,6 +46,8 @@ export class Catalog {
   readonly #vended = new Map<string, VendedAccess>();
   /** A catalog may give a token for the requests about one table. */
   readonly #tokens = new Map<string, string | undefined>();
+  /** The tables that the catalog gives only to a client that asks for no credentials. */
+  readonly #unvended = new Set<string>();
   #config: Promise<Config> | undefined;
 
   private constructor(login: Login) {
@@ -70,8 +74,8 @@ export class Catalog {
   }
 
   async #table(name: string, query: string, purpose: LoadOptions["purpose"]): Promise<Table | undefined> {
-    const loaded = await this.#load(name, query).catch((error: unknown) => {
-      if (error instanceof ServiceError && error.status === 404) return undefined;
+    const loaded = await this.#load(name, query, purpose === "expiry").catch((error: unknown) => {
+      if (hasStatus(error, 404)) return undefined;
       throw refusal(name, "read", error);
     });
     if (loaded === undefined) return undefined;
@@ -98,19 +102,25 @@ export class Catalog {
     const namespace = name.split(".").slice(0, -1);
     const post = (path: string, body: object): Promise<unknown> =>
       this.#send(path, body).catch((error: unknown) => {
-        if (!(error instanceof ServiceError && error.status === 409)) throw error;
+        if (!hasStatus(error, 409)) throw error;
       });
     const table = { name: name.split(".").at(-1), ...definition };
     try {
       const path = await this.#namespacePath(namespace);
       // A user may have the right to create tables, but not to look at or create namespaces.
-      const isMissing = await this.#send(path).then(
-        () => false,
-        (error: unknown) => error instanceof ServiceError && error.status === 404,
+      const found = await this.#send<{ properties?: Properties }>(path).catch((error: unknown) =>
+        hasStatus(error, 404) ? undefined : { properties: {} as Properties },
       );
-      for (let depth = 1; isMissing && depth <= namespace.length; depth += 1)
+      for (let depth = 1; found === undefined && depth <= namespace.length; depth += 1)
         await post("namespaces", { namespace: namespace.slice(0, depth), properties: {} });
-      await post(`${path}/tables`, table);
+      // Most catalogs choose a location, and some refuse any other. AWS Glue chooses none.
+      await post(`${path}/tables`, table).catch((error: unknown) => {
+        const folder = found?.properties?.["location"]?.replace(/\/+$/, "");
+        if (!hasStatus(error, 400)) throw error;
+        if (folder) return post(`${path}/tables`, { ...table, location: `${folder}/${table.name}` });
+        const advice = ` Give the namespace ${namespace.join(".")} a location, below which the table is then created.`;
+        throw refusal(name, "created", error, /location/i.test(error.message) ? advice : "");
+      });
     } catch (error) {
       throw refusal(name, "created", error);
     }
@@ -137,8 +147,22 @@ export class Catalog {
     return new VendedAccess(again, first);
   }
 
-  async #load(name: string, query: string): Promise<LoadedTable> {
-    const loaded = await this.#send<LoadedTable>(`${await this.#tablePath(name)}${query}`);
+  async #load(name: string, query: string, keepsLog = false): Promise<LoadedTable> {
+    const path = `${await this.#tablePath(name)}${query}`;
+    const plain = (): Promise<LoadedTable> => this.#send(path, undefined, { keepsLog });
+    const headersFor = (request: Request): Promise<Request["headers"]> =>
+      this.#login.headersFor({ ...request, headers: { ...asksForCredentials, ...request.headers } });
+    const loaded = this.#unvended.has(name)
+      ? await plain()
+      : await this.#send<LoadedTable>(path, undefined, { keepsLog, headersFor }).catch(
+          async (error: unknown) => {
+            // Polaris refuses the whole request if its store has no credentials to vend.
+            if (!hasStatus(error, 400)) throw error;
+            const answer = await plain();
+            this.#unvended.add(name);
+            return answer;
+          },
+        );
     return { ...loaded, config: { ...(await this.#configured()).properties, ...loaded.config } };
   }
 
@@ -194,7 +218,7 @@ export class Catalog {
     const login = this.#login;
     const headers = {
       accept: "application/json",
-      "x-iceberg-access-delegation": "vended-credentials",
+      ...login.headers,
       ...(body && { "content-type": "application/json" }),
     };
     return ask<T>(
@@ -227,12 +251,21 @@ function checkUnrestricted(name: string, { config, "read-restrictions": restrict
   );
 }
 
-export function refusal(name: string, action: "read" | "created" | "changed", cause: unknown): unknown {
+export function refusal(
+  name: string,
+  action: "read" | "created" | "changed",
+  cause: unknown,
+  advice = "",
+): unknown {
   if (!(cause instanceof ServiceError)) return cause;
   const message =
-    sentence(`The Iceberg table ${name} cannot be ${action}: ${cause.message}`) + adviceOn(cause);
+    sentence(`The Iceberg table ${name} cannot be ${action}: ${cause.message}`) + (advice || adviceOn(cause));
   const code = action === "read" ? "INPUT_UNREADABLE" : "OUTPUT_UNWRITABLE";
   return new FanfoldError(code, message, { details: { path: name }, cause });
+}
+
+export function hasStatus(error: unknown, status: number): error is ServiceError {
+  return error instanceof ServiceError && error.status === status;
 }
 
 function sentence(text: string): string {

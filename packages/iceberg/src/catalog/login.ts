@@ -15,6 +15,8 @@ export class Login {
   readonly url: string;
   readonly warehouse: string | undefined;
   readonly connections: Request["connections"];
+  /** The user's own headers, for each request to the catalog. */
+  readonly headers: Request["headers"];
   readonly #variables: Variables;
   #token: Renewed<Token> | undefined;
 
@@ -36,6 +38,7 @@ export class Login {
     this.url = catalogUrl(url);
     this.warehouse = variables["ICEBERG_WAREHOUSE"] || undefined;
     this.connections = { proxies: proxiesOf(variables) };
+    this.headers = headersIn(variables["ICEBERG_HEADERS"] ?? "");
     this.#variables = variables;
   }
 
@@ -62,7 +65,7 @@ export class Login {
     const answer = await ask<{ access_token?: string; expires_in?: number | string }>({
       method: "POST",
       url: new URL(url ? checkedEndpoint(url, "OAuth", "ICEBERG_OAUTH_URL") : `${this.url}/v1/oauth/tokens`),
-      headers: { "content-type": "application/x-www-form-urlencoded" },
+      headers: { ...(!url && this.headers), "content-type": "application/x-www-form-urlencoded" },
       body: new URLSearchParams({ ...form, scope: scope || "catalog" }).toString(),
       connections: this.connections,
     }).catch((cause: Error) => {
@@ -81,6 +84,17 @@ export class Login {
 
 export function catalogUrl(url: string): string {
   return checkedEndpoint(url, "the Iceberg catalog", "ICEBERG_CATALOG_URL").replace(/\/+$/, "");
+}
+
+function headersIn(text: string): Request["headers"] {
+  const entries = text.split("\n").flatMap((line, at) => {
+    if (line.trim() === "") return [];
+    const [, name, value] = /^([\w-]+): *([ -~]*)$/.exec(line.trim()) ?? [];
+    if (name !== undefined) return [[name.toLowerCase(), value!] as const];
+    // The message leaves out the line, because it may contain a secret.
+    throw new FanfoldError("USAGE", `Line ${at + 1} of ICEBERG_HEADERS must look like this: Name: value`);
+  });
+  return Object.fromEntries(entries);
 }
 
 async function signed(

@@ -19,6 +19,8 @@ export interface Sending {
   readonly beforeRetry?: (() => Promise<void>) | undefined;
   /** Set for a commit, whose answer repeats all snapshots of the table, and is not worth parsing. */
   readonly ignoresAnswer?: true;
+  /** Set if the table's `snapshot-log` is needed. */
+  readonly keepsLog?: boolean;
 }
 
 const service = {
@@ -52,7 +54,7 @@ export async function ask<T>(request: Request, sending: Sending = {}): Promise<T
     sending.beforeRetry,
   );
   if (sending.ignoresAnswer && /^\s*\{\s*"/.test(answer.body.toString("latin1", 0, 64))) return {} as T;
-  const json = jsonIn<T>(answer);
+  const json = jsonIn<T>(answer, sending.keepsLog);
   if (json !== undefined) return json;
   const message = `${url.origin}${url.pathname} does not answer with JSON; ${service.ifUnreached}`;
   throw new ServiceError(message, { status: answer.status, code: "NotJson", endpoint: url.origin });
@@ -72,9 +74,9 @@ function refusalOf(answer: Answer, endpoint: string): ServiceError | undefined {
   });
 }
 
-function jsonIn<T>({ body }: Answer): T | undefined {
+function jsonIn<T>({ body }: Answer, keepsLog = false): T | undefined {
   try {
-    return parseJson<T>(body);
+    return parseJson<T>(body, keepsLog);
   } catch {
     return undefined;
   }

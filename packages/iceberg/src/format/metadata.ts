@@ -16,6 +16,20 @@ export interface Snapshot {
   readonly summary?: Readonly<Record<string, string>>;
 }
 
+/** A branch or a tag. */
+export interface Ref {
+  readonly "snapshot-id": Id;
+  readonly type: string;
+  readonly "min-snapshots-to-keep"?: number | null;
+  readonly "max-snapshot-age-ms"?: number | null;
+  readonly "max-ref-age-ms"?: number | null;
+}
+
+interface StatisticsFile {
+  readonly "snapshot-id": Id;
+  readonly "statistics-path": string;
+}
+
 export interface Schema {
   readonly "schema-id"?: number;
   readonly "identifier-field-ids"?: readonly number[];
@@ -51,7 +65,12 @@ export interface Metadata {
   readonly properties: Readonly<Record<string, string>>;
   readonly "current-snapshot-id"?: Id | null;
   readonly snapshots: readonly Snapshot[];
-  readonly refs?: Readonly<Record<string, { readonly "snapshot-id": Id; readonly type: string }>>;
+  readonly refs?: Readonly<Record<string, Ref>>;
+  /** The changes of the current snapshot, oldest first. See `parseJson`. */
+  readonly "snapshot-log"?: readonly Pick<Snapshot, "snapshot-id" | "timestamp-ms">[];
+  readonly "metadata-log"?: readonly { readonly "metadata-file": string }[];
+  readonly statistics?: readonly StatisticsFile[];
+  readonly "partition-statistics"?: readonly StatisticsFile[];
   readonly "next-row-id"?: Id;
   readonly "encryption-keys"?: readonly unknown[];
 }
@@ -59,10 +78,10 @@ export interface Metadata {
 const formatVersionMax = 3;
 export const firstPartitionId = 1000;
 
-/** Leaves `snapshot-log` empty. Fanfold does not use it, and a catalog sends all of it even without the snapshots. */
-export function parseJson<T>(bytes: Buffer): T {
+/** Leaves `snapshot-log` empty by default. Only a vacuum uses it, and a catalog sends all of it even without the snapshots. */
+export function parseJson<T>(bytes: Buffer, keepsLog = false): T {
   const key = '"snapshot-log":[{';
-  const start = bytes.indexOf(key);
+  const start = keepsLog ? -1 : bytes.indexOf(key);
   // Its entries have only numbers, so the first bracket ends it.
   const end = start < 0 ? -1 : bytes.indexOf("]", start);
   const text =
@@ -113,6 +132,11 @@ export function lackingFeature(metadata: Metadata): string | undefined {
   if (version > formatVersionMax) return `format version ${version}`;
   if (metadata.properties["encryption.key-id"] || metadata["encryption-keys"]?.length) return "encryption";
   return undefined;
+}
+
+/** Nessie keeps a table's history in commits of its own, and shows only the current snapshot. */
+export function isInNessie({ properties }: Metadata): boolean {
+  return "nessie.catalog.content-id" in properties;
 }
 
 export function schemaOf(metadata: Metadata, id: number = metadata["current-schema-id"]): Schema {

@@ -2,7 +2,7 @@
 import { FanfoldError, type Split, warnJob } from "@fanfold/job";
 import type { Cursor, Positions, SplitOptions } from "@fanfold/tables";
 import { isData, statuses } from "../format/manifests.js";
-import { idOf, snapshotsAfter, snapshotWith } from "../format/metadata.js";
+import { idOf, isInNessie, snapshotsAfter, snapshotWith } from "../format/metadata.js";
 import type { Table } from "../format/table.js";
 import { type FileSet, icebergSplits, liveFilesOf } from "./iceberg-listing.js";
 import { changesOf, dataRowsIn, type SnapshotChange } from "./snapshot-changes.js";
@@ -26,6 +26,8 @@ type Positioned = Pick<Position, "uuid" | "name"> & { readonly key: string } & R
 
 const namedMax = 5;
 const loadAgain = "To load the table as it is now, use a new output.";
+const inNessie =
+  "is in Nessie, which shows only its current snapshot. So newRows() fails for good once the table gets two commits between two runs. Read the whole table in each run instead, or use another catalog.";
 
 /** @throws `INPUT_CHANGED` if the table has lost or changed rows, and the errors of `openVersion` */
 export async function appendedSplits(
@@ -57,11 +59,9 @@ export async function appendedSplits(
   }
   const snapshot = snapshotWith(table.metadata, id);
   const later = snapshot && (since === undefined ? [] : snapshotsAfter(table.metadata, since, snapshot));
-  if (snapshot === undefined || later === undefined)
-    throw changed(
-      table,
-      `no longer has all snapshots since ${since?.id ?? id}, so it is unknown which rows are new. They have expired, or the table was rolled back or replaced. Keep snapshots for longer than the job pauses. ${loadAgain}`,
-    );
+  if (snapshot === undefined || later === undefined) throw historyLost(table, since?.id ?? id);
+  if (since === undefined && isInNessie(table.metadata))
+    (options.warn ?? warnJob)({ code: "SETUP_PROBLEM", text: `The Iceberg table ${table.name} ${inNessie}` });
   const changes = await changesOf(table, later, since?.rows);
   const appends = appendsAmong(changes, table, input, options);
   const files = since === undefined ? await liveFilesOf({ ...version, snapshot }) : filesAddedBy(appends);
@@ -131,6 +131,14 @@ function filesAddedBy(appends: readonly SnapshotChange[]): FileSet {
     includes: ({ status, snapshot_id: id }, manifest) =>
       status === statuses.added && id === manifest.added_snapshot_id,
   };
+}
+
+function historyLost(table: Table, since: string | undefined): FanfoldError {
+  if (isInNessie(table.metadata)) return changed(table, inNessie);
+  return changed(
+    table,
+    `no longer has all snapshots since ${since}, so it is unknown which rows are new. They have expired, or the table was rolled back or replaced. Keep snapshots for longer than the job pauses. ${loadAgain}`,
+  );
 }
 
 function changed({ name }: Table, problem: string): FanfoldError {

@@ -4,12 +4,13 @@ import { type FileView, openRange, type ParquetInput, parquetBatches } from "@fa
 import { type ColumnSpec, FanfoldError, type InputRange } from "@fanfold/job";
 import { bytesOf } from "@fanfold/stores";
 import { locatedFile, RowSet } from "@fanfold/tables";
+import type { SchemaElement } from "hyparquet";
 import { latestPathTo } from "../format/metadata.js";
 import { type Field, scalarTypeOf, valueAtPath } from "../format/schema.js";
 import { damaged, type Table } from "../format/table.js";
 import { keyOfAll } from "../format/values.js";
 import { type DeleteFile, isEquality, isVector, pathColumnId, positionColumnId } from "./delete-index.js";
-import { columnsInFile } from "./file-columns.js";
+import { columnsInFile, hasPath } from "./file-columns.js";
 
 export interface DataRange {
   readonly range: InputRange;
@@ -109,10 +110,14 @@ export class DeletedRows {
   async #keysIn(files: readonly DeleteFile[], key: EqualityKey): Promise<readonly Set<string>[]> {
     const sets = [new Set<string>()];
     const view: FileView = {
-      columns: (schema) => columnsInFile(key.columns, schema, { mapping: undefined, identities: {} }),
+      columns(schema) {
+        const columns = columnsInFile(key.deleteColumns, schema, { mapping: undefined, identities: {} });
+        key.checkIsIn(schema);
+        return columns;
+      },
     };
     for (const file of files)
-      await eachRow(await this.#located(file), key.columns, { view }, (row) => {
+      await eachRow(await this.#located(file), key.deleteColumns, { view }, (row) => {
         if (sets.at(-1)!.add(key.of(row)).size === keysPerSet) sets.push(new Set());
       });
     return sets;
@@ -122,7 +127,10 @@ export class DeletedRows {
 /** The columns that an equality delete compares, with only the structs around them. */
 export class EqualityKey {
   readonly columns: readonly Field[];
-  readonly #paths: readonly (readonly string[])[];
+  /** Also has each field of a struct as a column of its own, which is how some programs write a delete file. */
+  readonly deleteColumns: readonly Field[];
+  readonly #paths: readonly (readonly Field[])[];
+  readonly #names: readonly (readonly string[])[];
 
   /** @throws `INPUT_UNSUPPORTED` */
   constructor(table: Table, ids: readonly number[]) {
@@ -133,18 +141,24 @@ export class EqualityKey {
       // A dropped field may have had the name of a current one.
       return path.map((field) => ({ ...field, required: false, name: `field${field.id}` }));
     });
-    this.#paths = paths.map((path) => path.map(({ name }) => name));
+    this.#paths = paths;
+    this.#names = paths.map((path) => path.map(({ name }) => name));
     this.columns = columnsWith(paths);
+    // A default would fill the form that the file does not use.
+    const plain = paths.map((path) => path.map((field) => ({ ...field, "initial-default": undefined })));
+    this.deleteColumns = columnsWith([...plain, ...plain.map((path) => path.slice(-1))]);
   }
 
+  /** A missing column would be read as nulls, and delete other rows than it should. */
+  checkIsIn(schema: readonly SchemaElement[]): void {
+    for (const ids of this.#paths.map((path) => path.map(({ id }) => id)))
+      if (!hasPath(schema, ids) && !hasPath(schema, ids.slice(-1)))
+        throw new Error(`it is a file of equality deletes, but lacks its key column (id ${ids.at(-1)})`);
+  }
+
+  /** The fields of a null struct are null ("Equality Delete Files" in the Iceberg Table Spec). */
   of(row: unknown): string {
-    const values = this.#paths.map((names) => valueAtPath(row, names));
-    if (!values.includes(null)) return keyOfAll(values);
-    // As in Spark, a null field differs from a null struct around it.
-    const depths = this.#paths.map((names) =>
-      names.findIndex((_, depth) => valueAtPath(row, names.slice(0, depth + 1)) === null),
-    );
-    return `${keyOfAll(values)} ${depths}`;
+    return keyOfAll(this.#names.map((names) => valueAtPath(row, names) ?? valueAtPath(row, names.slice(-1))));
   }
 }
 

@@ -4,6 +4,7 @@ import { type DecimalType, dayAt, digitsOf, isExactTime, timeOfNanos } from "@fa
 import type { SchemaElement } from "hyparquet";
 import { declarationOf, type Field, kindOf, partsOf, scalarTypeOf } from "../format/schema.js";
 import { fromBytes, fromText, unitsPerMsOf, type Value } from "../format/values.js";
+import { retypedLeaf } from "./leaf-types.js";
 
 /** An entry of `schema.name-mapping.default`, which gives ids to the columns of imported files. */
 export interface MappedField {
@@ -40,8 +41,16 @@ export function columnsInFile(
     const found = file.find(column, root, mapping);
     if (found === undefined) return { name: column.name, ...constantOf(column, file.absentValueOf(column)) };
     const reshape = file.reshapeOf(column, found, mapping);
-    return { name: column.name, stored: found.element.name, reshape, reshaped: declarationOf(column.type) };
+    const [reshaped, retyped] = [declarationOf(column.type), new Map(file.retypedIn(column, found, mapping))];
+    return { name: column.name, stored: found.element.name, reshape, reshaped, retyped };
   });
+}
+
+/** Whether a file has a field within the structs that have the other ids, outermost first. */
+export function hasPath(schema: readonly SchemaElement[], ids: readonly number[]): boolean {
+  let stored: Stored | undefined = treeOf(schema);
+  for (const id of ids) stored = stored?.children.find(({ element }) => element.field_id === id);
+  return stored !== undefined;
 }
 
 class FileColumns {
@@ -64,6 +73,28 @@ class FileColumns {
     if (partition !== undefined)
       return partition === null ? null : fromBytes(type as string, Buffer.from(partition, "base64"));
     return initial === undefined || initial === null ? null : fromText(type as string, String(initial));
+  }
+
+  /** Returns the leaves of a field that the file annotates differently from the table, each with its replacement. */
+  retypedIn(
+    { id, type }: Field,
+    stored: Stored,
+    around: readonly MappedField[] | undefined,
+  ): (readonly [SchemaElement, SchemaElement])[] {
+    if (typeof type === "string") {
+      const element = retypedLeaf(type, stored.element);
+      return element === undefined ? [] : [[stored.element, element]];
+    }
+    const mapping = mappedWith(id, around)?.fields;
+    return partsOf(type).flatMap((part, at) => {
+      const found =
+        type.type === "struct"
+          ? this.find(part, stored, mapping)
+          : type.type === "map"
+            ? stored.children[0]?.children[at]
+            : itemOf(stored, "list");
+      return found === undefined ? [] : this.retypedIn(part, found, mapping);
+    });
   }
 
   /** Returns a function that converts the structs in a value to the table's fields; undefined if they have those already. */

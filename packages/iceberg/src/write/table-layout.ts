@@ -16,6 +16,8 @@ export interface TableLayout {
   readonly partitions: readonly PartitionLayout[];
   /** The columns that get statistics, by id. With `counts`, their values stay out of the manifests. */
   readonly measured: Readonly<Record<number, { readonly type: string; readonly mode: "counts" | "bounds" }>>;
+  /** Undefined for Snappy, which also stands in for the codecs that Fanfold cannot write. */
+  readonly compression?: "zstd" | undefined;
   readonly dataFolder: string;
   readonly metadataFolder: string;
   /** The columns that the job leaves to their defaults. They are the last of `fields`. */
@@ -137,6 +139,7 @@ function layoutWith(table: Table, all: readonly Fitted[]): TableLayout {
     specId: spec["spec-id"],
     partitions,
     measured: Object.fromEntries(measured),
+    compression: properties["write.parquet.compression-codec"]?.toLowerCase() === "zstd" ? "zstd" : undefined,
     dataFolder: folderIn(table, "data"),
     metadataFolder: folderIn(table, "metadata"),
   };

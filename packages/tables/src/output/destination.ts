@@ -69,12 +69,13 @@ export function discardDestination(out: string, jobId: string): Promise<void> | 
 
 /**
  * Puts a local file durably at `name` below `root`. A file of that name must have the same bytes, and is kept.
+ * If the name `isRandom`, no such file is looked for, which on S3 would need the right to list the bucket.
  *
  * @param rest is awaited now and then during an upload
  * @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`
  */
 export async function placeFile(
-  { path, bytes }: { readonly path: string; readonly bytes: number },
+  { path, bytes, isRandom }: { readonly path: string; readonly bytes: number; readonly isRandom?: true },
   root: string,
   name: string,
   rest: () => Promise<void> | undefined,
@@ -87,8 +88,8 @@ export async function placeFile(
   }
   try {
     const files = await filesAt(root);
-    if (await files.stat(name).catch((error: unknown) => (isGone(error) ? undefined : Promise.reject(error))))
-      return;
+    const unlessGone = (error: unknown): unknown => (isGone(error) ? undefined : Promise.reject(error));
+    if (!isRandom && (await files.stat(name).catch(unlessGone))) return;
     if (isInStore(root)) return await files.write(name, { chunks: chunks(), bytes });
     const to = join(root, name);
     files.makeFolder(dirname(name), true);
