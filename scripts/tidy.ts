@@ -157,7 +157,7 @@ const floors: Readonly<Record<string, readonly string[]>> = {
   transport: ["links", "access"],
   monitor: ["http", "metrics"],
   delta: ["commit", "upkeep", "merge", "read", "schema", "log"],
-  iceberg: ["write", "read", "catalog", "format"],
+  iceberg: ["write", "upkeep", "read", "catalog", "format"],
   postgres: ["sink", "source", "values", "server"],
   worker: ["daemon", "storage", "pool", "executor", "shuffle", "disk", "sent"],
   fanfold: ["workbench", "client", "library", "submission", "testing", "laws"],

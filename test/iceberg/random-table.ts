@@ -1,4 +1,5 @@
 /** A table with random columns and partitioning, and a random history that Spark writes. */
+import { pathTo } from "../../packages/iceberg/src/format/schema.js";
 import type { IcebergCatalog } from "../../scripts/iceberg/iceberg-catalog.js";
 import { Draws } from "../../scripts/sweep/draws.js";
 import { Spark } from "./oracles.js";
@@ -256,8 +257,11 @@ export class RandomTable {
     if (this.#version === 1) return;
     const { draws } = this;
     // The specification allows no floating-point keys, and Spark misses some deletes by a `fixed`.
+    // Against the specification, Spark also tells a null struct from a null within it.
+    const hasOneNull = (id: number): boolean =>
+      pathTo(this.columns as never, id)!.filter(({ required }) => !required).length < 2;
     const keys = this.singleValues().filter(
-      ({ type }) => !["float", "double", "fixed"].includes(kindOf(type)),
+      ({ id, type }) => !["float", "double", "fixed"].includes(kindOf(type)) && hasOneNull(id),
     );
     const fieldIds = draws
       .shuffled(keys)

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { flagsOf, refuse, whole } from "@fanfold/scripts/command-line";
 import { markdownTable } from "../table.js";
 import { agedDelta, agedFiles } from "./aged-folders.js";
-import { agedIceberg } from "./aged-iceberg.js";
+import { agedIceberg, keptIceberg } from "./aged-iceberg.js";
 import type { AgedOutput, Job, Run } from "./aged-output.js";
 import { agedPostgres } from "./aged-postgres.js";
 
@@ -25,6 +25,8 @@ interface Kind {
   open(): Promise<AgedOutput>;
   /** Set if the manual states a limit, instead of a constant cost. All runs then cost the same, so a few are enough. */
   readonly isLimited?: true;
+  /** Set if the earlier runs are really run, which takes long. */
+  readonly ageMax?: number;
 }
 
 const kinds: readonly Kind[] = [
@@ -32,6 +34,8 @@ const kinds: readonly Kind[] = [
   { name: "Delta on a disk", open: () => agedDelta("a disk") },
   { name: "Iceberg, 100 snapshots kept", open: () => agedIceberg(100) },
   { name: "Iceberg, all snapshots kept", open: () => agedIceberg(Number.POSITIVE_INFINITY) },
+  { name: "Iceberg with upkeep", open: () => keptIceberg("load"), ageMax: 1000 },
+  { name: "Iceberg with upkeep, a scan", open: () => keptIceberg("scan"), ageMax: 1000 },
   { name: "PostgreSQL", open: agedPostgres },
   { name: "Files on S3", open: () => agedFiles({ hasKeys: false }), isLimited: true },
   { name: "Files with keys on S3", open: () => agedFiles({ hasKeys: true }), isLimited: true },
@@ -74,9 +78,10 @@ for (const kind of chosen) {
   }
   const child = fork(fileURLToPath(new URL("runs-main.js", import.meta.url)));
   try {
-    await measured(kind, ages[0]!, warmUpRuns, child);
+    const own = [...new Set(ages.map((age) => Math.min(age, kind.ageMax ?? age)))];
+    await measured(kind, own[0]!, warmUpRuns, child);
     let young: number[] | undefined;
-    for (const age of ages) {
+    for (const age of own) {
       const figures = await measured(kind, age, kind.isLimited ? Math.min(runs, 5) : runs, child);
       young ??= figures;
       const growths = figures.map((figure, at) => figure / young![at]!);

@@ -20,7 +20,7 @@ const location = "s3://lake/orders";
 
 /** The ids of snapshots do not fit a number, so they are texts here, and numbers in JSON. */
 const parsed = (json: string): ReturnType<typeof JSON.parse> =>
-  JSON.parse(json.replace(/(snapshot-id":)(\d+)/g, '$1"$2"'));
+  JSON.parse(json.replace(/(?<=snapshot-id":|snapshot-ids":\[[\d,]*)\d+/g, '"$&"'));
 const jsonOf = (value: object): string => JSON.stringify(value).replace(/(snapshot-id":)"(\d+)"/g, "$1$2");
 
 interface Snapshot {
@@ -35,18 +35,17 @@ class OneTable {
   current: Snapshot | undefined;
   readonly properties: Record<string, string> = {};
   readonly #uuid = randomUUID();
-  #snapshots: Buffer[] = [];
-  #log: Buffer[] = [];
+  /** The snapshots that were added together, and their log, by the id of the last. Each text begins with a comma. */
+  readonly #added = new Map<string, Readonly<Record<"snapshots" | "log", Buffer>>>();
 
   add(snapshots: readonly Snapshot[]): void {
-    const comma = this.current === undefined ? "" : ",";
     const entries = snapshots.map((each) => ({
       "snapshot-id": each["snapshot-id"],
       "timestamp-ms": each["timestamp-ms"],
     }));
-    this.#snapshots.push(Buffer.from(comma + snapshots.map(jsonOf).join()));
-    this.#log.push(Buffer.from(comma + entries.map(jsonOf).join()));
+    const textOf = (all: readonly object[]): Buffer => Buffer.from(`,${all.map(jsonOf).join()}`);
     this.current = snapshots.at(-1);
+    this.#added.set(this.current!["snapshot-id"], { snapshots: textOf(snapshots), log: textOf(entries) });
   }
 
   /** Like Apache Iceberg's own catalog, it answers a commit with all snapshots, and always sends their whole log. */
@@ -62,12 +61,14 @@ class OneTable {
       properties,
       refs: current && { main: { type: "branch", "snapshot-id": current["snapshot-id"] } },
     });
-    const snapshots = hasOnlyRefs && current ? [jsonOf(current)] : this.#snapshots;
+    const all = (part: "snapshots" | "log"): Buffer[] =>
+      [...this.#added.values()].map((each, at) => each[part].subarray(at === 0 ? 1 : 0));
+    const snapshots = hasOnlyRefs && current ? [jsonOf(current)] : all("snapshots");
     return [
       `{"metadata":${head.slice(0, -1)},"snapshots":[`,
       ...snapshots,
       '],"snapshot-log":[',
-      ...this.#log,
+      ...all("log"),
       "]}}",
     ];
   }
@@ -76,16 +77,16 @@ class OneTable {
     if (!url.includes("/tables")) return ["{}"];
     if (url.endsWith("/tables")) this.definition = parsed(body);
     else if (body !== "")
-      for (const { snapshot, updates } of parsed(body).updates) {
+      for (const { snapshot, updates, "snapshot-ids": expired = [] } of parsed(body).updates) {
         if (snapshot) this.add([snapshot]);
+        for (const id of expired) this.#added.delete(id);
         Object.assign(this.properties, updates);
       }
     return this.definition && this.answer(url.endsWith("snapshots=refs"));
   }
 }
 
-/** @param snapshotsMax the number of earlier snapshots that have not expired */
-export async function agedIceberg(snapshotsMax: number): Promise<AgedOutput> {
+async function served(): Promise<Omit<AgedOutput, "job" | "build"> & { s3: SimulatedS3; table: OneTable }> {
   const [s3, table, traffic] = [await SimulatedS3.start(), new OneTable(), { requests: 0, bytes: 0 }];
   const catalog = createServer(async (request, response) => {
     const body = await text(request);
@@ -98,13 +99,33 @@ export async function agedIceberg(snapshotsMax: number): Promise<AgedOutput> {
     response.end();
   });
   await once(catalog.listen(0, "127.0.0.1"), "listening");
-  const job = { writer: "iceberg", out: "s3://lake/out", type: "load" } as const;
   return {
-    job,
+    s3,
+    table,
     variables: {
       ...s3.variables,
       ICEBERG_CATALOG_URL: `http://127.0.0.1:${(catalog.address() as AddressInfo).port}`,
     },
+    async takeTraffic() {
+      const { requests, bytes } = trafficOf(s3);
+      const sum = { requests: requests + traffic.requests, bytes: bytes + traffic.bytes };
+      Object.assign(traffic, { requests: 0, bytes: 0 });
+      return sum;
+    },
+    async close() {
+      catalog.close().closeAllConnections();
+      await s3.close();
+    },
+  };
+}
+
+/** @param snapshotsMax the number of earlier snapshots that have not expired */
+export async function agedIceberg(snapshotsMax: number): Promise<AgedOutput> {
+  const { s3, table, ...services } = await served();
+  const job = { writer: "iceberg", out: "s3://lake/out", type: "load" } as const;
+  return {
+    ...services,
+    job,
     async build(age, run) {
       await run({ ...job, type: "append", runs: 1 });
       await addManifests(s3, age);
@@ -126,16 +147,18 @@ export async function agedIceberg(snapshotsMax: number): Promise<AgedOutput> {
         jobIdOf(100 - n),
       ).join();
     },
-    async takeTraffic() {
-      const { requests, bytes } = trafficOf(s3);
-      const sum = { requests: requests + traffic.requests, bytes: bytes + traffic.bytes };
-      Object.assign(traffic, { requests: 0, bytes: 0 });
-      return sum;
-    },
-    async close() {
-      catalog.close().closeAllConnections();
-      await s3.close();
-    },
+  };
+}
+
+/** The earlier runs are really run, because compactions and scans need their files. */
+export async function keptIceberg(type: "load" | "scan"): Promise<AgedOutput> {
+  const { s3: _, table, ...services } = await served();
+  const job = { writer: "icebergWithUpkeep", out: "s3://lake/out", type } as const;
+  table.properties["history.expire.max-snapshot-age-ms"] = "0";
+  return {
+    ...services,
+    job,
+    build: async (age, run) => void (await run({ ...job, type: "load", runs: age })),
   };
 }
 

@@ -2,10 +2,10 @@
 import { type SimulatedS3, totalsOf } from "@fanfold/scripts/simulated-s3";
 
 export interface Job {
-  readonly writer: "delta" | "iceberg" | "postgres" | "files";
+  readonly writer: "delta" | "iceberg" | "icebergWithUpkeep" | "postgres" | "files";
   readonly out: string;
-  /** `load` reads with `newRows()`, and `keys` gives each run a key. */
-  readonly type: "load" | "keys" | "append";
+  /** `load` reads with `newRows()`, `keys` gives each run a key, and `scan` reads the table instead. */
+  readonly type: "load" | "keys" | "append" | "scan";
   readonly runs: number;
 }
 

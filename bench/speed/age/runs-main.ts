@@ -20,12 +20,19 @@ const topic = defineSource({
 const writers = {
   delta: () => delta({ fields, compact: true }),
   iceberg: () => iceberg({ table: "shop.orders", fields }),
+  // The retention is a few dozen runs, so that even the youngest table is past it.
+  icebergWithUpkeep: () => iceberg({ table: "shop.orders", fields, compact: true, vacuum: "5s" }),
   files: () => jsonLines(),
   postgres: () =>
     postgresSink({ table: "fanfold_bench.orders", create: { id: "int", shop: "text", amount: "float8" } }),
 };
 
 async function run({ writer, out, type }: Job): Promise<void> {
+  if (type === "scan") {
+    const rows = await from(iceberg({ table: "shop.orders", fields })).toArray();
+    if (rows.length === 0 || rows.length % 10 !== 0) throw new Error(`a scan has read ${rows.length} rows`);
+    return;
+  }
   const rows = type === "load" ? from(newRows(topic)) : from(ordersOf(0));
   const key = type === "keys" && { once: new Date().toISOString() };
   const orders = rows.write(writers[writer]() as ReturnType<typeof writers.files>);

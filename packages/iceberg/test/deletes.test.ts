@@ -74,6 +74,24 @@ class Lake {
     );
   }
 
+  /** Writes the rows of a query. With `keys`, they are equality deletes of all earlier files. */
+  async query(query: string, fieldIds: string, keys?: number[]): Promise<void> {
+    const path = join(this.dir, `${this.#files++}.parquet`);
+    await sql.run(`COPY (${query}) TO '${path}' (FIELD_IDS {${fieldIds}})`);
+    const file = { file_format: "PARQUET", record_count: 1, content: keys ? 2 : 0, equality_ids: keys };
+    await this.#list(path, file, { sequence: this.#files });
+  }
+
+  withColumns(...columns: object[]): this {
+    const specs = [{ "spec-id": 0, fields: [] }];
+    this.metadata = {
+      ...this.metadata,
+      schemas: [{ "schema-id": 0, fields: columns }],
+      "partition-specs": specs,
+    };
+    return this;
+  }
+
   /** The vector is in the middle of its file. It has one bitmap of one array container. */
   vector(
     data: string,
@@ -256,6 +274,66 @@ it("applies an equality delete whose column was dropped, although another has it
   const now = { "schema-id": 1, fields: [...fields.slice(0, 2), { ...fields[2], id: 4 }] };
   lake.metadata = { ...lake.metadata, "current-schema-id": 1, schemas: [{ "schema-id": 0, fields }, now] };
   expect(await lake.ids()).toEqual([2]);
+});
+
+describe("an equality delete on a field of a struct", () => {
+  const x = { id: 5, name: "x", required: false, type: "int" };
+  const point = { id: 4, name: "point", required: false, type: { type: "struct", fields: [x] } };
+  const pointIds = "point: {__duckdb_field_id: 4, x: 5}";
+  async function idsAfter(query: string, fieldIds: string): Promise<unknown[]> {
+    const lake = new Lake().withColumns(fields[0]!, point);
+    await lake.query(
+      "FROM (VALUES (1, {x: 7}), (2, {x: null}), (3, null)) t(id, point)",
+      `id: 1, ${pointIds}`,
+    );
+    await lake.query(query, fieldIds, [5]);
+    return await lake.ids();
+  }
+
+  it.each([
+    ["SELECT {x: 7} point", pointIds, [2, 3]],
+    ["SELECT {x: null::int} point", pointIds, [1]],
+    ["SELECT null::struct(x int) point", pointIds, [1]],
+    ["SELECT 7 x", "x: 5", [2, 3]],
+    ["SELECT null::int x", "x: 5", [1]],
+  ])("takes a null struct as a null field: %s", async (query, fieldIds, left) => {
+    expect(await idsAfter(query, fieldIds)).toEqual(left);
+  });
+
+  it.each([
+    ["SELECT 1 id", "id: 1"],
+    ["SELECT {y: 7} point", "point: {__duckdb_field_id: 4, y: 6}"],
+  ])("is refused if its file lacks the key: %s", async (query, fieldIds) => {
+    await expect(idsAfter(query, fieldIds)).rejects.toThrow("lacks its key column (id 5)");
+  });
+});
+
+it.each([
+  ["string", "'Ulm'::blob", "'Ulm'"],
+  ["binary", "'Ulm'", "'Ulm'::blob"],
+  ["date", "20513", "DATE '2026-03-01'"],
+  ["time", "3600000001", "TIME '01:00:00.000001'"],
+  ["timestamptz", "86400000001", "TIMESTAMP '1970-01-02 00:00:00.000001'"],
+  ["timestamp_ns", "86400000000001", "TIMESTAMP_NS '1970-01-02 00:00:00.000000001'"],
+  ["decimal(9, 2)", "1250", "12.50::decimal(9, 2)"],
+])("reads a %s by the table's type, whatever its annotation", async (type, plain, annotated) => {
+  const leaf = { id: 2, name: "a", required: false, type };
+  const list = { type: "list", "element-id": 2, element: type, "element-required": false };
+  const shapes: [object, (value: string) => string, string][] = [
+    [leaf, (value) => value, "a: 2"],
+    [{ ...leaf, id: 1, type: list }, (value) => `[${value}]`, "a: {__duckdb_field_id: 1, element: 2}"],
+    [
+      { ...leaf, id: 1, type: { type: "struct", fields: [leaf] } },
+      (value) => `{old: ${value}}`,
+      "a: {__duckdb_field_id: 1, old: 2}",
+    ],
+  ];
+  for (const [column, shaped, fieldIds] of shapes) {
+    const lake = new Lake().withColumns(column);
+    for (const value of [plain, annotated]) await lake.query(`SELECT ${shaped(value)} a`, fieldIds);
+    const [found, expected] = await lake.ids();
+    expect(found).toStrictEqual(expected);
+  }
 });
 
 it("applies each position to its own file, whether or not the bounds name one", async () => {

@@ -67,6 +67,14 @@ export { type CompactedTable, compact } from "./merge/compaction.js";
 export { changesNoRow, mergeOf, mergePortOf, tableRowChecks } from "./merge/merge-port.js";
 export type { TableMerge } from "./merge/table-merge.js";
 export {
+  clockSlackMs,
+  cutoffBefore,
+  isVacuumDue,
+  submittedMsOf,
+  warnIfShort,
+  weekMs,
+} from "./kinds/vacuum-rules.js";
+export {
   type Destination,
   tableRoot,
 } from "./output/committer.js";

@@ -22,11 +22,6 @@ export function jobOfFile(name: string): string | undefined {
   return jobFile.exec(name)?.[1];
 }
 
-/** Returns the time at which a job was submitted; 0 if its id does not tell. */
-export function submittedMsOf(jobId: string): number {
-  return Number.parseInt(/^j([a-z\d]{8,9})[a-f\d]{10}$/.exec(jobId)?.[1] ?? "0", 36);
-}
-
 /** Returns the jobs that may still commit to a table. Their output is its folder or, for a pipeline, the parent of that. */
 export async function runningJobs(root: string): Promise<readonly string[]> {
   const parent = parentOfTable(root);

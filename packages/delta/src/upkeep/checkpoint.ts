@@ -1,12 +1,13 @@
 /** Writes a classic checkpoint: one Parquet file with all actions of a version, so that readers need not replay the commits before it. */
 
 import { type Files, paced } from "@fanfold/stores";
+import { weekMs } from "@fanfold/tables";
 import type { SchemaElement } from "hyparquet";
 import { type Action, versionName } from "../log/actions.js";
 import { smallCheckpointBytes } from "../log/checkpoint-actions.js";
 import { Snapshot } from "../log/snapshot.js";
 import { expiredTransactions } from "../log/table-jobs.js";
-import { retentionMsOf, weekMs } from "./retention.js";
+import { retentionMsOf } from "./retention.js";
 
 const commitsPerCheckpoint = 100;
 /**

@@ -1,7 +1,7 @@
 /** The properties by which a table says how long its removed files and its log entries stay. */
+import { weekMs } from "@fanfold/tables";
 import type { Snapshot } from "../log/snapshot.js";
 
-export const weekMs: number = 7 * 86_400_000;
 /** The default of `delta.logRetentionDuration`. */
 export const logRetentionDefaultMs: number = 30 * 86_400_000;
 

@@ -5,22 +5,18 @@
  */
 import type { Warn } from "@fanfold/job";
 import { type Files, filesAt, inParallel, listAll, requestsAtATime } from "@fanfold/stores";
-import type { AfterStep } from "@fanfold/tables";
+import { type AfterStep, cutoffBefore, isVacuumDue, warnIfShort, weekMs } from "@fanfold/tables";
 import { logFolder, versionName } from "../log/actions.js";
 import { lacksToWrite } from "../log/features.js";
 import { Snapshot } from "../log/snapshot.js";
-import { runningJobs, submittedMsOf } from "../log/table-jobs.js";
-import { checkedRetentionMsOf, logRetentionDefaultMs, weekMs } from "./retention.js";
+import { runningJobs } from "../log/table-jobs.js";
+import { checkedRetentionMsOf, logRetentionDefaultMs } from "./retention.js";
 import { unusedFiles } from "./unused-files.js";
 
 /** Holds the oldest version that the last vacuum has retained. Losing it only causes more work. */
 const noteName = "_last_fanfold_vacuum";
 /** Is written only to learn the time of the storage. */
 const clockName = "_fanfold_clock";
-/** A vacuum reads all retained commits, so each commit is read about this often. */
-const vacuumsPerRetention = 8;
-/** The clocks of a cluster differ by less than this. */
-const clockSlackMs = 60_000;
 /** A slow writer that creates a deleted log entry again would believe that it has committed, so the latest entries always stay. */
 const commitsKept = 100;
 
@@ -46,10 +42,8 @@ export async function vacuum(
   const log = await filesAt(`${root}/${logFolder}`);
   const note = await log.note(noteName);
   const ownMs = checkedRetentionMsOf(known, "deletedFile");
-  const pauseMs = Math.max(vacuumMs, ownMs ?? 0) / vacuumsPerRetention;
-  if (note !== undefined && Math.abs(Date.now() - note.modifiedMs) < pauseMs) return;
-  if (ownMs === undefined && vacuumMs < weekMs)
-    warn({ code: "SETUP_PROBLEM", text: shortRetentionWarning(root, vacuumMs) });
+  if (!isVacuumDue(note?.modifiedMs, Math.max(vacuumMs, ownMs ?? 0))) return;
+  if (ownMs === undefined) warnIfShort(vacuumMs, root, "delta.deletedFileRetentionDuration", warn);
   // Jobs are listed twice, because one may end or begin while the log is read.
   const before = await runningJobs(root);
   const latest = await Snapshot.of(root);
@@ -61,15 +55,7 @@ export async function vacuum(
   // A version expires only if the clocks of this machine and of the storage agree on that.
   const nowMs = Math.min(Date.now(), (isIdle ? await log.stat(clockName) : commits.at(-1)!).modifiedMs);
   const retentionMs = Math.max(vacuumMs, checkedRetentionMsOf(latest, "deletedFile") ?? 0);
-  let cutoffMs = nowMs - retentionMs;
-  for (const jobId of running) {
-    cutoffMs = Math.min(cutoffMs, submittedMsOf(jobId) - clockSlackMs);
-    if (submittedMsOf(jobId) < nowMs - retentionMs - weekMs)
-      warn({
-        code: "UPKEEP_INCOMPLETE",
-        text: `Old versions of ${root} are kept for job ${jobId}, which still has a staging folder there.`,
-      });
-  }
+  const cutoffMs = cutoffBefore(running, nowMs - retentionMs, root, warn);
   const oldest = versionAt(cutoffMs, commits);
   const start = commits[0]!.version;
   if (oldest >= 0) {
@@ -103,13 +89,6 @@ export async function vacuum(
     afterStep(`vacuum the log of ${root}`);
   }
   await log.write(noteName, Buffer.from(String(oldest)));
-}
-
-function shortRetentionWarning(root: string, ms: number): string {
-  const [unit, unitMs] =
-    ms < 60_000 ? ["second", 1_000] : ms < 3_600_000 ? ["minute", 60_000] : ["hour", 3_600_000];
-  const time = (ms / unitMs).toLocaleString("en-US", { style: "unit", unit, unitDisplay: "long" });
-  return `vacuum deletes the replaced versions of ${root} after ${time}, but other programs expect a retention of a week. Use vacuum: "7d" or more, or allow less with the table's property delta.deletedFileRetentionDuration.`;
 }
 
 /** Whether a version before this one may still be readable. */

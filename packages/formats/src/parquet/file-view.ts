@@ -3,7 +3,6 @@
  * Parquet files has.
  */
 import { Utf8Texts } from "@fanfold/records";
-import type { SchemaElement, SchemaTree } from "hyparquet";
 import type { FileMetaData, SchemaElement, SchemaTree } from "hyparquet";
 import type { ColumnType } from "../columns/column-types.js";
 import type { StoredCells } from "../columns/table-columns.js";

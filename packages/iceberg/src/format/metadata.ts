@@ -179,6 +179,14 @@ export function currentSnapshot(metadata: Metadata): Snapshot | undefined {
   return snapshot;
 }
 
+/** Returns a snapshot and those of its ancestors that have not expired, newest first. */
+export function lineageOf(last: Snapshot | undefined, byId: ReadonlyMap<string, Snapshot>): Snapshot[] {
+  const lineage = new Set<Snapshot>();
+  for (let each = last; each && !lineage.has(each); each = byId.get(String(each["parent-snapshot-id"])))
+    lineage.add(each);
+  return [...lineage];
+}
+
 /**
  * Returns the snapshots after `since` up to `last`, oldest first; undefined if some have expired, or `since` is not an ancestor.
  * `since` itself may have expired. With `since.sequence`, the first result may have no parent, and only its manifests can tell whether

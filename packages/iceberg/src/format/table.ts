@@ -81,7 +81,7 @@ export class Table {
     return new FanfoldError("INPUT_UNSUPPORTED", message, { details: { path: this.name, retry: "never" } });
   }
 
-  async manifestsOf(snapshot: Snapshot | undefined): Promise<Manifest[]> {
+  async manifestsOf(snapshot: Pick<Snapshot, "manifest-list" | "key-id"> | undefined): Promise<Manifest[]> {
     if (snapshot === undefined) return [];
     const location = snapshot["manifest-list"];
     if (location === undefined) throw this.unsupported("a snapshot without a manifest list");

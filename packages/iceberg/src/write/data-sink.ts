@@ -15,8 +15,8 @@ import type { TableLayout } from "./table-layout.js";
 /** A row carries the number of its partition in this field, which Iceberg reserves, while it is sorted into folders. */
 const numberField = "_partition";
 
-export function writerOf({ fields, forms }: TableLayout): WriterSpec {
-  return withStoredForms<WriterSpec>({ kind: "parquet", fields, table: { kind: "iceberg" } }, forms);
+export function writerOf({ fields, forms, compression }: TableLayout): WriterSpec {
+  return withStoredForms<WriterSpec>({ kind: "parquet", fields, ...(compression && { compression }), table: { kind: "iceberg" } }, forms);
 }
 
 export class DataSink implements RecordSink {

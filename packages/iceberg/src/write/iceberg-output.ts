@@ -30,6 +30,7 @@ import { checkLosses } from "./replaced-files.js";
 import type { ChangedTable } from "./table-changes.js";
 import { folderIn } from "./table-layout.js";
 import { jobNote, latestJobsOf, TableTarget } from "./table-target.js";
+import { TableUpkeep } from "./table-upkeep.js";
 
 /** The number of conflicts in a row after which a table that has not changed is given up. */
 const stuckTriesMax = 5;
@@ -42,11 +43,13 @@ export class IcebergOutput implements TableOutput {
   readonly place: string;
   readonly folder: undefined;
   readonly #target: TableTarget;
+  readonly #upkeep: TableUpkeep;
   /** Set once the table was seen to have the job's rows. */
   #isDone = false;
 
   constructor(table: OutputTable, destination: Destination) {
     this.#target = new TableTarget(table, destination);
+    this.#upkeep = new TableUpkeep(table.writer.table!, this.#target.output, destination);
     this.place = this.#target.name;
   }
 
@@ -81,13 +84,16 @@ export class IcebergOutput implements TableOutput {
   open(read: readonly string[]): ReturnType<TableOutput["open"]> {
     return asOutput(async () => {
       const table = await this.#created();
-      const [layout, isVended] = [
-        this.#target.planFor(table).layout,
-        await Catalog.current().vends(this.place),
-      ];
-      const description = jsonOf({ ...layout, isVended, lastJob: latestJobsOf(table).at(-1) });
+      const [layout, isVended] = [this.#target.planFor(table).layout, await Catalog.current().vends(this.place)];
+      const announcement = await this.#upkeep.announce(table, read.includes(catalogScheme + this.place));
+      const lastJob = latestJobsOf(table).at(-1);
+      const description = jsonOf({ ...layout, isVended, lastJob, announcement });
       return { table: this.#basisOf(layout.dataFolder, read), description };
     });
+  }
+
+  maintain(): Promise<void> {
+    return this.#upkeep.maintain();
   }
 
   async begin(request: PublishRequest): Promise<TableCommit> {
@@ -140,6 +146,7 @@ export class IcebergOutput implements TableOutput {
         // What cannot be removed is left to the catalog's upkeep.
         await change.cleanUp(files, hasCommitted).catch(() => undefined);
         if (hasCommitted && staged && target.options.compacts) await this.#compact(request, afterStep);
+        await this.#upkeep.finish(table, request.warn, afterStep);
       },
     };
   }
@@ -258,7 +265,9 @@ export class IcebergOutput implements TableOutput {
     const known = await this.#load();
     if (known !== undefined) return known;
     await this.check();
-    await Catalog.current().create(this.place, this.#target.definition);
+    const { definition } = this.#target;
+    const properties = { ...definition.properties, ...this.#upkeep.properties };
+    await Catalog.current().create(this.place, { ...definition, properties });
     return await this.#existing();
   }
 }

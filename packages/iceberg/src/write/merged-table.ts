@@ -168,7 +168,8 @@ export class MergedTable implements MergeTable<Stored, New> {
       place: async (written, { tag, rest }) => {
         const name = `${this.#jobId}-${tag}.parquet`;
         const data = await sink.describe(written, `${whole.dataFolder}/${name}`);
-        await placeFile(written, pathOf(whole.dataFolder), name, rest);
+        // A file of this name has the same bytes, so it may as well be replaced.
+        await placeFile({ ...written, isRandom: true }, pathOf(whole.dataFolder), name, rest);
         return {
           role,
           data: { ...data, partition: staysIn ?? data.partition },

@@ -2,7 +2,7 @@
  * The marks of loads and keys in an Iceberg table. A mark is a property, because the summary of a snapshot expires. But a rollback leaves
  * properties as they are, so the property also names its snapshot, whose summary has the marks before and after it.
  */
-import { currentSnapshot, idOf, type Metadata, type Snapshot } from "../format/metadata.js";
+import { currentSnapshot, idOf, lineageOf, type Metadata, type Snapshot } from "../format/metadata.js";
 
 /** In the summary of a snapshot that has replaced all rows, and so has removed all keys. */
 export const forgetsNote = "fanfold.forgets-keys";
@@ -51,10 +51,36 @@ export function markIn(metadata: Metadata, property: string, isKey: boolean): nu
   return hasCommonParent && first ? Number(first.summary![property]!.split(" ")[0]) : undefined;
 }
 
-/** Returns a snapshot and those of its ancestors that have not expired, newest first. */
-function lineageOf(last: Snapshot | undefined, byId: ReadonlyMap<string, Snapshot>): Snapshot[] {
-  const lineage = new Set<Snapshot>();
-  for (let each = last; each && !lineage.has(each); each = byId.get(String(each["parent-snapshot-id"])))
-    lineage.add(each);
-  return [...lineage];
+/**
+ * Returns the properties to set together with an expiry, so that each mark stays what it is. Only a mark that was rolled back needs
+ * that, because earlier snapshots tell its value.
+ */
+export function marksAcross(before: Metadata, after: Metadata): Record<string, string> {
+  const [current, byId] = [
+    currentSnapshot(before),
+    new Map(before.snapshots.map((each) => [idOf(each), each])),
+  ];
+  if (current === undefined) return {};
+  const lineage = lineageOf(current, byId);
+  const [ids, firstSequence] = [new Set(lineage.map(idOf)), lineage.at(-1)!["sequence-number"] ?? 0];
+  const head = { id: BigInt(idOf(current)), sequence: current["sequence-number"] ?? 0 };
+  const entries = Object.entries(before.properties).flatMap(([property, text]) => {
+    const [, kind] = /^fanfold\.(load|once)\./.exec(property) ?? [];
+    const [stored, id, sequence] = text.split(" ");
+    if (kind === undefined || id === undefined || ids.has(id)) return [];
+    if (!byId.has(id) && Number(sequence) <= firstSequence) return [];
+    const mark = markIn(before, property, kind === "once");
+    if (mark === markIn(after, property, kind === "once")) return [];
+    // A mark that is later than all snapshots stays unknown.
+    if (mark === undefined) return [[property, `${stored} ${id} ${Number.MAX_SAFE_INTEGER}`]];
+    return [[property, markText(mark, head)]];
+  });
+  // A key that `--force` has removed is back after a rollback, and only a summary has it.
+  for (const { summary = {} } of lineage) {
+    for (const property of Object.keys(summary).filter((name) => /^fanfold\.once\./.test(name)))
+      if (!(property in before.properties))
+        entries.push([property, markText(Number(summary[property]!.split(" ")[1]), head)]);
+    if (summary[forgetsNote] !== undefined) break;
+  }
+  return Object.fromEntries(entries.toReversed());
 }

@@ -38,7 +38,7 @@ export class TableSink extends DataSink {
     const files = await inParallel([...written.entries()], requestsAtATime, async ([index, file]) => {
       const name = `${attempt}-${String(index).padStart(5, "0")}.parquet`;
       const described = await this.describe(file, `${dataFolder}/${name}`);
-      await placeFile(file, pathOf(dataFolder), name, rest);
+      await placeFile({ ...file, isRandom: true }, pathOf(dataFolder), name, rest);
       return described;
     });
     const sumOf = (size: "bytes" | "records"): number => written.reduce((sum, file) => sum + file[size], 0);

@@ -51,7 +51,7 @@ export async function tableCommitter(destination: Destination): Promise<Committe
     check: () => inRun(() => committer.check()),
     state: (read) => inRun(() => committer.state(read)),
     open: (read) => inRun(() => committer.open(read)),
-    maintain: () => committer.maintain(),
+    maintain: () => inRun(() => committer.maintain()),
     prepare: (request, afterStep) => inRun(() => committer.prepare(request, afterStep)),
     commit: (request, afterStep) => inRun(() => committer.commit(request, afterStep)),
   };
