@@ -6,6 +6,7 @@ import { basename } from "node:path";
 import { from } from "fanfold";
 import { iceberg } from "fanfold/iceberg";
 import { beforeEach, describe, expect, it } from "vitest";
+import { s3Problem } from "../../packages/stores/test/s3-server.js";
 import { Project, warningsOf } from "../loading/project.js";
 import { type Handler, proxyFor, refusal } from "./catalog-proxy.js";
 import { canTestPyiceberg } from "./oracles.js";
@@ -24,6 +25,30 @@ for snapshot in table.snapshots():
     for manifest in snapshot.manifests(table.io):
         needed |= {manifest.manifest_path, *(each.data_file.file_path for each in manifest.fetch_manifest_entry(table.io))}
 result = {"needed": list(needed), "location": table.location(), "snapshots": len(ids), "refs": sorted(table.refs())}`;
+
+describe.skipIf(!canTestPyiceberg() || s3Problem !== undefined)("vacuum on S3", () => {
+  const oracles = testCatalog("S3");
+
+  it("deletes the files of a replaced snapshot", async () => {
+    const [table, { pyiceberg }] = ["shop.orders", oracles];
+    const replace = (id: number) =>
+      from([{ id }]).save(iceberg({ table, fields, vacuum: "0s" }), { force: true });
+    await replace(1);
+    const paths = await pyiceberg.python(
+      `${opening}result = [table.current_snapshot().manifest_list, *(each.file.file_path for each in table.scan().plan_files())]`,
+      { name: table },
+    );
+    await replace(2);
+    const exist = () =>
+      pyiceberg.python(`${opening}result = [table.io.new_input(each).exists() for each in paths]`, {
+        name: table,
+        paths,
+      });
+    // The clock of S3 has whole seconds, so the snapshot may expire only in a later run.
+    await expect.poll(() => replace(2).then(exist), { timeout: 20_000 }).toEqual([false, false]);
+    expect(await pyiceberg.rows(table)).toEqual([{ id: 2 }]);
+  });
+});
 
 describe.skipIf(!canTestPyiceberg())("vacuum", () => {
   const oracles = testCatalog("a disk");
@@ -176,6 +201,23 @@ result = sorted(pq.read_metadata(table.io.new_input(each.file.file_path).open())
       // pyiceberg's expiry deletes no files.
       if (what !== "expires") expect(unused).toEqual([]);
     }
+  });
+
+  it("starts over if another vacuum deletes a snapshot that it has retained", async () => {
+    await replaced();
+    let step = "before";
+    await proxyFor(oracles.catalog.url, async ({ body }, forward) => {
+      const reply = await forward();
+      if (step === "expired") {
+        step = "over";
+        await from([{ id: 5 }]).save(iceberg({ table, fields, vacuum: "0s" }), { mode: "append" });
+      }
+      if (step === "before" && body.includes("remove-snapshots")) step = "expired";
+      return reply;
+    });
+    expect(await loader()(4)).toBe("");
+    expect(await state()).toMatchObject({ snapshots: 1, unused: [] });
+    expect(await ids()).toEqual([3, 4, 5]);
   });
 
   it("keeps the snapshot that a job with another folder reads", async () => {
