@@ -78,6 +78,10 @@ export interface Files extends InputFiles {
   canCreate(): Promise<boolean>;
   /** Removes those of the files that exist, and their folders if these become empty. */
   remove(names: readonly string[]): Promise<void>;
+  /** Whether a folder really is below the location. A link or a `..` may lead out of it. */
+  contains(folder: string): Promise<boolean>;
+  /** Returns the name of the machine on which the location has this meaning; undefined for a store. */
+  machine(): string | undefined;
   /** Returns the size of the disk and its free space; undefined for a store. */
   space(): { readonly bytes: number; readonly freeBytes: number } | undefined;
 }

@@ -3,9 +3,8 @@
  * be on another machine, so a job also leaves an empty file among the table's metadata, from its start until its commit.
  */
 import { createHash, randomUUID } from "node:crypto";
-import { hostname } from "node:os";
 import type { Warn } from "@fanfold/job";
-import { filesAt, isGone, isInStore, listAll } from "@fanfold/stores";
+import { filesAt, isGone, listAll } from "@fanfold/stores";
 import { clockSlackMs, cutoffBefore, siteOf, submittedMsOf, weekMs } from "@fanfold/tables";
 import { pathOf } from "../format/table.js";
 import type { Times } from "./expiry.js";
@@ -14,14 +13,14 @@ const prefix = "fanfold-job-";
 /** Is written only to learn the time of the storage. */
 const clockName = "fanfold-clock";
 
-function prefixOf(out: string): string {
-  const place = isInStore(out) ? out : `${hostname()} ${out}`;
+async function prefixOf(out: string): Promise<string> {
+  const place = `${(await filesAt(out)).machine() ?? ""} ${out}`;
   return `${prefix}${createHash("sha256").update(place).digest("hex").slice(0, 20)}-`;
 }
 
 /** Returns the name of the job's file. */
 export async function announceJob(metadataFolder: string, out: string): Promise<string> {
-  const [files, name] = [await filesAt(pathOf(metadataFolder)), prefixOf(out) + randomUUID()];
+  const [files, name] = [await filesAt(pathOf(metadataFolder)), (await prefixOf(out)) + randomUUID()];
   files.makeFolder("", true);
   await files.write(name, new Uint8Array());
   return name;
@@ -45,6 +44,7 @@ export async function timesFor(
   const announced = await listAll(files, prefix);
   const staged = await (await siteOf(out)).staging.jobs();
   let cutoffMs = cutoffBefore(staged, nowMs - retentionMs, name, warn);
+  const ownPrefix = await prefixOf(out);
   const ended: string[] = [];
   for (const file of announced) {
     const state = await file
@@ -54,8 +54,7 @@ export async function timesFor(
     const { modifiedMs } = state;
     // A job makes its staging just after its file.
     const hasNoStaging =
-      file.name.startsWith(prefixOf(out)) &&
-      !staged.some((id) => submittedMsOf(id) < modifiedMs + clockSlackMs);
+      file.name.startsWith(ownPrefix) && !staged.some((id) => submittedMsOf(id) < modifiedMs + clockSlackMs);
     if (storageMs - modifiedMs > (hasNoStaging ? clockSlackMs : Math.max(weekMs, retentionMs)))
       ended.push(file.name);
     else cutoffMs = Math.min(cutoffMs, modifiedMs - clockSlackMs);

@@ -2,10 +2,9 @@
  * Finds and deletes the files that only expired snapshots need. Nothing is listed, so a file that was never committed is never found.
  * A file is needed if one with its name is, in whatever folder, because programs spell locations differently.
  */
-import { realpath } from "node:fs/promises";
-import { dirname, posix } from "node:path";
+import { posix } from "node:path";
 import { FanfoldError } from "@fanfold/job";
-import { filesAt, inParallel, isGone, isInStore, requestsAtATime } from "@fanfold/stores";
+import { filesAt, inParallel, isGone, requestsAtATime } from "@fanfold/stores";
 import { hasLiveFiles, isData, type Manifest, statuses } from "../format/manifests.js";
 import type { Metadata, Snapshot } from "../format/metadata.js";
 import { pathOf, type Table } from "../format/table.js";
@@ -113,16 +112,10 @@ export async function removeOwnFiles(table: Table, locations: readonly string[])
   );
   for (const [root, paths] of byRoot) {
     if (root === undefined) continue;
-    const own: string[][] = [];
-    for (const [folder, inFolder] of Map.groupBy(paths, dirname))
-      if (await isWithin(root, folder)) own.push(inFolder);
-    await (await filesAt(root)).remove(own.flat().map((path) => path.slice(root.length + 1)));
+    const [files, own] = [await filesAt(root), [] as string[][]];
+    const names = paths.map((path) => path.slice(root.length + 1));
+    for (const [folder, inFolder] of Map.groupBy(names, (name) => posix.dirname(name)))
+      if (await files.contains(folder)) own.push(inFolder);
+    await files.remove(own.flat());
   }
-}
-
-/** A link on a disk, or a `..` in a store, may lead out of the table. */
-async function isWithin(root: string, folder: string): Promise<boolean> {
-  if (isInStore(root)) return !folder.split("/").includes("..");
-  const real = await Promise.all([realpath(root), realpath(folder)]).catch(unlessMissing);
-  return real !== undefined && `${real[1]}/`.startsWith(`${real[0]}/`);
 }

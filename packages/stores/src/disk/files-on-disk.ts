@@ -1,7 +1,8 @@
 /** Implements `Files` for a disk. */
 import { randomUUID } from "node:crypto";
 import * as fs from "node:fs";
-import { dirname, join } from "node:path";
+import { hostname } from "node:os";
+import { dirname, join, sep } from "node:path";
 import {
   type Chunks,
   type FileState,
@@ -82,11 +83,20 @@ export function filesOnDisk(root: string): Files {
       for (const folder of new Set(paths.map(dirname)))
         await fs.promises.rmdir(folder).catch(() => undefined);
     },
+    contains: (folder) => isBelow(root, pathOf(folder)),
+    machine: hostname,
     space() {
       const { bavail, blocks, bsize } = fs.statfsSync(root);
       return { bytes: blocks * bsize, freeBytes: bavail * bsize };
     },
   };
+}
+
+async function isBelow(root: string, folder: string): Promise<boolean> {
+  const real = await Promise.all([root, folder].map((path) => fs.promises.realpath(path))).catch(
+    ignoring("ENOENT"),
+  );
+  return real !== undefined && (real[1] + sep).startsWith(real[0] + sep);
 }
 
 async function writeWhole(path: string, content: Uint8Array | Chunks): Promise<void> {

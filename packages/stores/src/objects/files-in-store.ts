@@ -109,6 +109,8 @@ export function filesInStore(store: ProbedStore, root: string): Files {
     canCreate: () => obeysConditions(store, keyOf(root, `.fanfold-${randomUUID()}`)),
     remove: async (names) =>
       void (await inParallel(names, requestsAtATime, (name) => store.remove(keyOf(root, name)))),
+    contains: async (folder) => !folder.split("/").includes(".."),
+    machine: () => undefined,
     space: () => undefined,
   };
 }
