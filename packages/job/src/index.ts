@@ -140,6 +140,7 @@ export {
   type DateOptions,
   type DateToken,
   dateParts,
+  epochUnits,
 } from "./formats/date-format.js";
 export type { TextOptions } from "./formats/decoding.js";
 export { defineFormat, type FormatDefinition } from "./formats/define-format.js";

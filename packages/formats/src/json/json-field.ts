@@ -13,7 +13,7 @@ import {
 } from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";
 import { typeNamed } from "../values/cell-values.js";
-import { dateAdvice, dateValue } from "../values/date-values.js";
+import { countAsText, dateAdvice, dateValue } from "../values/date-values.js";
 import { decimalValue, exactTime } from "../values/exact-values.js";
 import { isWrittenAsDouble, warnIfRounded } from "../values/whole-numbers.js";
 
@@ -78,10 +78,10 @@ export function jsonField(
     const whole = wholeNumberOf(value);
     if (whole !== undefined) return whole;
   } else if (isDateType(field.type)) {
-    return dateField(jsonDate(value, field, problem), field);
+    return dateField(jsonDate(countAsText(value, field), field, problem), field);
   } else if (isExactTime(field.type) || isDecimalType(field.type)) {
     const exact = isExactTime(field.type)
-      ? exactTime(value, field, field.type)
+      ? exactTime(countAsText(value, field), field, field.type)
       : decimalField(decimalValue(value, field.type), field);
     if (exact !== undefined) return exact;
     if (typeof value === "string") {
@@ -110,7 +110,7 @@ function jsonDate(value: unknown, field: FieldSpec, problem: (reason: string) =>
   if (typeof value !== "string") {
     const advice =
       typeof value === "number" || typeof value === "bigint"
-        ? ': the unit of a number is ambiguous; declare it as "number", and convert it to a Date'
+        ? ': the unit of a number is ambiguous; name it with dateFormat, such as "epoch_days", "epoch_millis" or "epoch_micros"'
         : "";
     throw problem(`the field "${field.name}" is ${describe(value)}, ${wanted}${advice}`);
   }

@@ -6,10 +6,12 @@
 import {
   dateOfMoment,
   dayAt,
+  epochUnits,
   type FieldSpec,
   isFinerThanNanos,
   type Moment,
   timeOf,
+  timeOfNanos,
   warnJob,
 } from "@fanfold/job";
 import { isFirstWarning } from "../reader-warning.js";
@@ -33,8 +35,20 @@ export function guessedDateValue(text: string, field: FieldSpec): Date | undefin
 
 /** Returns an invalid Date for a time that does not exist or is finer than nanoseconds, and undefined for a text of another shape. */
 export function timeIn(text: string, field: FieldSpec): Date | undefined {
+  const unit = field.dateFormat && epochUnits.get(field.dateFormat);
+  if (unit && isInteger(text)) return timeOfNanos(BigInt(text) * unit);
   const moment = momentIn(text, field);
   return moment && dateOfMoment(moment, field.type === "date" ? undefined : field.timeZone);
+}
+
+function isInteger(text: string): boolean {
+  return /^-?\d{1,30}$/.test(text);
+}
+
+/** Returns a JSON number as text if the field's `dateFormat` gives it a unit, and any other value unchanged. */
+export function countAsText(value: unknown, { dateFormat }: FieldSpec): unknown {
+  const isNumber = typeof value === "number" || typeof value === "bigint";
+  return isNumber && epochUnits.has(dateFormat) ? String(value) : value;
 }
 
 /**
@@ -42,7 +56,7 @@ export function timeIn(text: string, field: FieldSpec): Date | undefined {
  * whose other columns use ISO.
  */
 function momentIn(text: string, field: FieldSpec): Moment | undefined {
-  if (field.dateFormat === undefined) return isoMoment(text);
+  if (field.dateFormat === undefined || epochUnits.has(field.dateFormat)) return isoMoment(text);
   const pattern = DatePattern.of(field.dateFormat);
   const moment = pattern.momentOf(text);
   if (moment !== undefined || pattern.yearDaySeparator === undefined) return moment ?? isoMoment(text);
@@ -65,6 +79,8 @@ function momentIn(text: string, field: FieldSpec): Moment | undefined {
 
 /** Says what to do about a text that `dateValue` refuses. `format` is the function that takes the options. */
 export function dateAdvice(text: string, field: FieldSpec, format: string): string {
+  if (epochUnits.has(field.dateFormat) && isInteger(text))
+    return `it does not fit that type as a count of ${field.dateFormat}; check its unit`;
   const moment = momentIn(text, field);
   if (moment !== undefined && isFinerThanNanos(moment))
     return 'it is finer than nanoseconds: declare it as "string"';
@@ -89,17 +105,23 @@ export function dateAdvice(text: string, field: FieldSpec, format: string): stri
   return `${problem}; use ${options.join(" if the day comes first, or ")}${options.length > 1 ? " if the month does" : ""}`;
 }
 
-function numberAdvice(meaning: string, ms: string, type = "number"): string {
-  return `it may be ${meaning}, which dateFormat cannot read; declare it as "${type}", and convert it with new Date(${ms})`;
+function numberAdvice(meaning: string, ms: string): string {
+  return `it may be ${meaning}, which dateFormat cannot read; declare it as "number", and convert it with new Date(${ms})`;
+}
+
+function unitAdvice(meaning: string, unit: string): string {
+  return `it may be a Unix time in ${meaning}; read it with dateFormat: "epoch_${unit}"`;
 }
 
 /** Date notations that no pattern can read, with the advice for each. */
 const withoutPattern: readonly (readonly [RegExp, string])[] = [
   [/^\d{5}(?:[.,]\d+)?$/, numberAdvice("a day number of Excel", "Math.round((value - 25569) * 86400000)")],
-  [/^-?\d{9,10}(?:\.\d+)?$/, numberAdvice("a Unix time in seconds", "value * 1000")],
-  [/^-?\d{12,13}(?:\.\d+)?$/, numberAdvice("a Unix time in milliseconds", "value")],
-  [/^-?\d{15,16}$/, numberAdvice("a Unix time in microseconds", "value / 1000")],
-  [/^-?\d{18,19}$/, numberAdvice("a Unix time in nanoseconds", "Number(value / 1000000n)", "bigint")],
+  [/^-?\d{9,10}$/, unitAdvice("seconds", "seconds")],
+  [/^-?\d{12,13}$/, unitAdvice("milliseconds", "millis")],
+  [/^-?\d{9,10}\.\d+$/, numberAdvice("a Unix time in seconds", "value * 1000")],
+  [/^-?\d{12,13}\.\d+$/, numberAdvice("a Unix time in milliseconds", "value")],
+  [/^-?\d{15,16}$/, unitAdvice("microseconds", "micros")],
+  [/^-?\d{18,19}$/, unitAdvice("nanoseconds", "nanos")],
   [/^\d{4}-(?:W\d\d(?:-\d)?|\d{3})$/, 'weeks and days of the year cannot be read; declare it as "string"'],
   [
     /^(?:|NaT|NaN|None|null|[+-]?infinity)$/i,

@@ -2,14 +2,15 @@
 
 import { type ExactTimeType, type ExactType, isDecimalType, isExactTime } from "./exact-types.js";
 import { formatInvalid } from "./format-invalid.js";
-import { withLeaves } from "./nested-values.js";
-import { type FieldSpec, isDateType, type NestedSpec } from "./schema.js";
+import { leavesOf, withLeaves } from "./nested-values.js";
+import { type ColumnSpec, type FieldSpec, isDateType, type NestedSpec } from "./schema.js";
 import { checkTimeZone } from "./zone-offsets.js";
 
 export interface DateOptions {
   /**
    * How dates and timestamps are written if not in ISO 8601: a pattern such as `"dd.MM.yyyy"` or `"M/d/yyyy h:mm a"`, or one for each
-   * field, as in `{ day: "dd.MM.yyyy" }`.
+   * field, as in `{ day: "dd.MM.yyyy" }`. Readers also take `"epoch_seconds"`, `"epoch_millis"`, `"epoch_micros"` and `"epoch_nanos"`
+   * for integers that count from 1970, and `"epoch_days"`. If one of these is given for all fields, a `"date"` counts days.
    */
   readonly dateFormat?: string | Readonly<Record<string, string>>;
   /**
@@ -131,6 +132,7 @@ function unknownAdvice(pattern: string, word: string): string {
 function problemOf(pattern: unknown): string | undefined {
   if (typeof pattern !== "string") return "must be a pattern, or an object with one for each field";
   const shown = JSON.stringify(pattern);
+  if (/^(?:epoch|unix)/i.test(pattern)) return `${shown} is not one of ${[...epochUnits.keys()].join(", ")}`;
   const unknown = unknownWord(pattern);
   if (unknown !== undefined)
     return `${shown} has "${unknown}", which is not one of ${Object.keys(units).join(", ")}; ${unknownAdvice(pattern, unknown)}`;
@@ -157,8 +159,47 @@ function isTime(type: string): type is "date" | "timestamp" | ExactTimeType {
   return isDateType(type) || isExactTime(type);
 }
 
+/** The nanoseconds per unit of each `dateFormat` that reads integers. */
+export const epochUnits: ReadonlyMap<unknown, bigint> = new Map([
+  ["epoch_days", 86_400_000_000_000n],
+  ["epoch_seconds", 1_000_000_000n],
+  ["epoch_millis", 1_000_000n],
+  ["epoch_micros", 1000n],
+  ["epoch_nanos", 1n],
+]);
+
 /** Applies `dateFormat` and `timeZone` to the declared fields. @throws `JOB_INVALID` */
 export function datedFields(
+  owner: string,
+  fields: readonly FieldSpec[] | undefined,
+  options: DateOptions,
+): DatedFields {
+  const { dateFormat, ...others } = options;
+  const named = typeof dateFormat === "object" && dateFormat !== null ? Object.entries(dateFormat) : [];
+  const counted = new Map(named.filter(([, format]) => epochUnits.has(format)));
+  const general = epochUnits.has(dateFormat) ? (dateFormat as string) : undefined;
+  if (general === undefined && counted.size === 0) return withPatterns(owner, fields, options);
+  const times = (fields ?? []).flatMap(leavesOf).flatMap(({ name, type }) => (isTime(type) ? name : []));
+  const unknown = [...counted.keys()].find((name) => !times.includes(name));
+  if (unknown !== undefined || times.length === 0) {
+    const problem = unknown === undefined ? "applies to no field" : `names "${unknown}"`;
+    const known =
+      times.length === 0
+        ? 'Declare one as "date" or "timestamp"'
+        : `The fields of days and times are ${times.join(", ")}`;
+    throw formatInvalid(`${owner}: dateFormat ${problem}. ${known}.`);
+  }
+  // Writers get only the patterns, and use ISO 8601 for the other fields.
+  const patterns = Object.fromEntries(named.filter(([name]) => !counted.has(name)));
+  const dated = withPatterns(owner, fields, { ...others, dateFormat: patterns });
+  const withUnit = (leaf: ColumnSpec): ColumnSpec => {
+    const unit = counted.get(leaf.name) ?? (general && (leaf.type === "date" ? "epoch_days" : general));
+    return unit !== undefined && isTime(leaf.type) ? Object.assign({ dateFormat: unit }, leaf) : leaf;
+  };
+  return { ...dated, fields: dated.fields!.map((field) => withLeaves(field, withUnit) as FieldSpec) };
+}
+
+function withPatterns(
   owner: string,
   fields: readonly FieldSpec[] | undefined,
   { dateFormat, timeZone }: DateOptions,
