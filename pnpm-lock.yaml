@@ -471,6 +471,9 @@ importers:
       '@uwdata/flechette':
         specifier: 2.8.1
         version: 2.8.1
+      avsc:
+        specifier: ^5.7.9
+        version: 5.7.9
       hucre:
         specifier: 1.3.0
         version: 1.3.0(patch_hash=7d1056d3d1eac8f245c5952875069574b47c93050646a2548c942b2626062f6a)
@@ -535,9 +538,6 @@ importers:
       '@fanfold/tables':
         specifier: workspace:^
         version: link:../tables
-      avsc:
-        specifier: ^5.7.9
-        version: 5.7.9
       aws4:
         specifier: ^1.13.2
         version: 1.13.2

@@ -21,7 +21,7 @@ export const mainNames: readonly string[] = `
 
   fillDown lag lead overGroup rank rolling rowNumber running
 
-  arrow csv defineFormat defineSource delta files fixedRecords guess inArchives inFolders jsonLines newFiles newRows parquet
+  arrow avro csv defineFormat defineSource delta files fixedRecords guess inArchives inFolders jsonLines newFiles newRows parquet
   range splitFields textLines tsv values wholeFiles words xlsx
 
   changeSchedule decimal Decimal defineConfig definePipeline defineStore errorCodes FanfoldError from

@@ -46,7 +46,7 @@ export class TopicLoad {
   define(options = "fields", outputs = "{ rows }"): this {
     writeFileSync(
       join(this.dir, "job.ts"),
-      `import { count, delta, from, newRows, struct } from "fanfold";
+      `import { count, decimal, delta, from, newRows, optional, struct } from "fanfold";
       import { kafka } from "fanfold/kafka";
       import { postgresSink } from "fanfold/postgres";
       const fields = { id: "int32" } as const;
@@ -90,8 +90,8 @@ export class TopicLoad {
     return { ...JSON.parse(stdout), stderr };
   }
 
-  async fails(pattern: RegExp): Promise<void> {
-    const [before, { exitCode, stderr }] = [this.rows(), await this.start().finished];
+  async fails(pattern: RegExp, ...more: string[]): Promise<void> {
+    const [before, { exitCode, stderr }] = [this.rows(), await this.start(more).finished];
     expect(stderr).toMatch(pattern);
     expect(stderr).not.toContain("a-password");
     expect(exitCode).toBeGreaterThan(0);

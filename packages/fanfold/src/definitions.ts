@@ -14,6 +14,7 @@ export {
   all,
   approxDistinct,
   arrow,
+  avro,
   type BatchOptions,
   type BuiltIn,
   type BuiltInJob,

@@ -1,5 +1,8 @@
 export { archiveCuts } from "./archives/archive-files.js";
 export { type MemberRange, memberRanges } from "./archives/member-ranges.js";
+export { decompressed } from "./avro/avro-codecs.js";
+export { AvroContainer, avroContainerOf } from "./avro/avro-container.js";
+export { type AvroType, avroLibrary } from "./avro/avro-library.js";
 export { readRecords } from "./binary/record-file.js";
 export { ColumnNames } from "./columns/column-names.js";
 export {
@@ -54,10 +57,10 @@ export { withGuessAdvice } from "./guessed-fields.js";
 export { type Compression, checkIsText, compressionOf } from "./input-content.js";
 export { guessedNesting } from "./json/guessed-values.js";
 export { isJsonDocument } from "./json/json-document.js";
-export { MessageRecords } from "./json/message-records.js";
 export { formatReader } from "./known-formats.js";
 export { readListedFile } from "./listed-files.js";
 export { isMarker } from "./marker-names.js";
+export { MessageRecords } from "./message-records.js";
 export { beginningOf, type OpenableRange, type OpenInput, openRange } from "./open-input.js";
 export { SourceRecords } from "./own/source-records.js";
 export type { Constant, FileView, ViewColumn } from "./parquet/file-view.js";

@@ -6,6 +6,7 @@
 import type { ReaderSpec } from "@fanfold/job";
 import type { InternalWriterSpec } from "@fanfold/records";
 import { arrowReader, arrowWriter } from "./arrow/arrow-format.js";
+import { avroReader } from "./avro/avro-format.js";
 import { fixedRecordsReader, fixedRecordsWriter, recordsWriter } from "./binary/binary-formats.js";
 import { csvReader, csvWriter } from "./csv/csv-format.js";
 import { wholeFilesWriter } from "./folders/whole-file-sink.js";
@@ -35,6 +36,7 @@ const readers: { readonly [Kind in ReaderSpec["kind"]]: FormatReader<ReaderOf<Ki
   jsonLines: jsonReader,
   parquet: parquetReader,
   arrow: arrowReader,
+  avro: avroReader,
   xlsx: xlsxReader,
   fixedRecords: fixedRecordsReader,
   own: ownReader,

@@ -130,7 +130,7 @@ describe("a file of another format", () => {
   test.each([
     ["ARROW1\0\0", "an Arrow file"],
     ["ORC\x11\0\0\n", "an ORC file"],
-    ["Obj\x01\x04", "an Avro file, not a Parquet file; read it with the package avsc"],
+    ["Obj\x01\x04", "an Avro file, not a Parquet file; read it with avro()"],
     ["PARE\x40\0\0\0", "encrypted"],
     ["\x1f\x9d\x90", "decompress it first"],
     ["\x07\0\x01\0", "not text either"],

@@ -1,9 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { deflateRawSync, gzipSync, zstdCompressSync } from "node:zlib";
+import { crc32, deflateRawSync, gzipSync, zstdCompressSync } from "node:zlib";
+import { decompressed } from "@fanfold/formats";
 import { expect, it } from "vitest";
 import { temporaryFolder } from "../../formats/test/files.js";
-import { decompressed } from "../src/format/decompressed.js";
 import { Table } from "../src/format/table.js";
 
 const folder = temporaryFolder();
@@ -13,7 +13,7 @@ it.each([
   ["gzip", gzipSync(text)],
   ["deflate", deflateRawSync(text)],
   ["zstandard", zstdCompressSync(text)],
-  ["snappy", Buffer.from([8, 7 << 2, ...text, 0, 0, 0, 0])],
+  ["snappy", Buffer.from([8, 7 << 2, ...text, ...Buffer.from(Uint32Array.of(crc32(text)).buffer).swap32()])],
 ])("%s is decompressed", async (codec, bytes) => {
   expect(await decompressed(codec, bytes)).toEqual(text);
 });

@@ -130,6 +130,7 @@ export { userStack } from "./errors/user-stack.js";
 export { recoverWith, withFlags } from "./errors/with-flags.js";
 export { hideQueriesIn, shownJson, withoutQuery } from "./errors/without-query.js";
 export { type ArrowOptions, arrow } from "./formats/arrow.js";
+export { avro } from "./formats/avro.js";
 export type { CompressionOption } from "./formats/compression.js";
 export { type CsvOptions, type CsvRow, csv } from "./formats/csv.js";
 export { type CsvReaderSpec, type CsvWriterSpec, marksOf } from "./formats/csv-spec.js";
@@ -171,6 +172,7 @@ export { type FixedRecord, type FixedRecordsOptions, fixedRecords } from "./form
 export type { ArchiveSpec, GuessedSpec, TableKind, UpsertSpec } from "./formats/format.js";
 export {
   type ArrowSpec,
+  type AvroSpec,
   declaredColumnsOf,
   type FileBytes,
   type FolderSpec,
@@ -219,7 +221,12 @@ export {
   syncOfNewFilesProblem,
   tiedChangesProblem,
 } from "./formats/merge-options.js";
-export { type MessageBatch, type MessageFormat, recordPlace } from "./formats/messages.js";
+export {
+  type MessageBatch,
+  type MessageFormat,
+  type MessageProblem,
+  recordPlace,
+} from "./formats/messages.js";
 export { dateOfMoment, isFinerThanNanos, type Moment, secondsOfZone, timeOf } from "./formats/moment.js";
 export {
   leavesOf,

@@ -47,14 +47,18 @@ export function brokerError(
   topic: string,
   { prefix, tls, sasl }: BrokerSettings,
 ): FanfoldError {
-  if (cause instanceof FanfoldError) return cause;
   const parts = partsOf(cause);
+  // The client wraps the errors of the function that gets a token.
+  const own = parts.find((part) => part instanceof FanfoldError);
+  if (own !== undefined) return own;
   const has = (pattern: RegExp): boolean =>
     parts.some(({ code = "", message }) => pattern.test(`${code} ${message}`));
   const reasons = new Set(
     parts.flatMap(({ errors, message }) => (errors ? [] : message.replace(/[.\s]+$/, ""))),
   );
   const advice = (): string => {
+    if (isLoginRefused(parts) && sasl?.mechanism === "OAUTHBEARER")
+      return `Check that the brokers take OAUTHBEARER and trust the token's issuer, and ${prefix}_OAUTH_SCOPE and ${prefix}_OAUTH_EXTENSIONS.`;
     if (isLoginRefused(parts))
       return `Check ${prefix}_USERNAME, ${prefix}_PASSWORD and ${prefix}_SASL_MECHANISM, which is ${sasl?.mechanism}.`;
     if (isAnswer(cause, "TOPIC_AUTHORIZATION_FAILED"))

@@ -1,6 +1,7 @@
 /** Reads the brokers and the login from the environment, so that neither is in a job's code or in the cluster's log. */
 import { readFileSync } from "node:fs";
 import { FanfoldError } from "@fanfold/job";
+import { type OauthLogin, oauthLogin } from "./oauth-login.js";
 
 export interface Address {
   readonly host: string;
@@ -11,10 +12,12 @@ export interface BrokerSettings {
   readonly prefix: string;
   readonly brokers: readonly Address[];
   readonly tls?: { readonly ca?: string; readonly cert?: string; readonly key?: string };
-  readonly sasl?: { readonly mechanism: string; readonly username: string; readonly password: string };
+  readonly sasl?:
+    | { readonly mechanism: string; readonly username: string; readonly password: string }
+    | OauthLogin;
 }
 
-const mechanisms = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"];
+const mechanisms = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER"];
 
 /** @throws `USAGE` */
 export function brokerSettings(prefix: string): BrokerSettings {
@@ -46,7 +49,9 @@ export function brokerSettings(prefix: string): BrokerSettings {
   const usesTls = /^(?:(true|1)|false|0)$/i.exec(variable("TLS") ?? String(pems.length > 0));
   if (usesTls === null) throw invalid("TLS must be true or false");
   const [username, password] = [variable("USERNAME"), variable("PASSWORD")];
-  const mechanism = variable("SASL_MECHANISM")?.toUpperCase() ?? "PLAIN";
+  const mechanism =
+    variable("SASL_MECHANISM")?.toUpperCase() ??
+    ((variable("OAUTH_URL") ?? variable("OAUTH_TOKEN")) ? "OAUTHBEARER" : "PLAIN");
   if (!mechanisms.includes(mechanism))
     throw invalid(`SASL_MECHANISM must be one of ${mechanisms.join(", ")}`);
   if ((username === undefined) !== (password === undefined))
@@ -55,7 +60,9 @@ export function brokerSettings(prefix: string): BrokerSettings {
     prefix,
     brokers: brokers as Address[],
     ...(usesTls[1] && { tls: Object.fromEntries(pems) }),
-    ...(username && { sasl: { mechanism, username, password: password! } }),
+    ...(mechanism === "OAUTHBEARER"
+      ? { sasl: oauthLogin(prefix, variable, invalid) }
+      : username && { sasl: { mechanism, username, password: password! } }),
   };
 }
 

@@ -14,6 +14,8 @@ export interface Fetched {
   readonly batches: readonly StoredBatch[];
   /** The aborted transactions that overlap these batches. */
   readonly aborted: readonly AbortedTransaction[];
+  /** The time for which the broker takes no further request, because of a quota. If it is over 0, there may be no batches. */
+  readonly throttleMs?: number;
 }
 
 /** A broker sends a larger batch whole. */
@@ -42,7 +44,7 @@ export async function fetchFrom(
   };
   const topics = [{ topicId: topic, partitions: [asked] }];
   // The epoch -1 asks for no fetch session.
-  const { bytes, aborted } = await api.async(
+  const { bytes, aborted, throttleMs } = await api.async(
     connection,
     waitMsMax,
     1,
@@ -55,26 +57,30 @@ export async function fetchFrom(
     "",
   );
   const batches = batchesIn(bytes ?? Buffer.alloc(0), client);
-  // Compaction keeps the last batch of a log, if only its header. So an empty answer is no proof of a gap: a quota or slow
-  // tiered storage gives one too.
-  if ((batches.at(-1)?.lastOffset ?? -1) < offset)
-    throw new Error(`partition ${partition} gives no messages from offset ${offset}`);
-  return { batches, aborted };
+  if ((batches.at(-1)?.lastOffset ?? -1) >= offset) return { batches, aborted, throttleMs };
+  if (throttleMs > 0) return { batches: [], aborted: [], throttleMs };
+  // Compaction keeps the last batch of a log, if only its header. So an empty answer is no proof of a gap: slow tiered
+  // storage gives one too.
+  throw new Error(`partition ${partition} gives no messages from offset ${offset}`);
 }
 
 function answerIn(
   reader: ResponseReader,
   { ProtocolError }: ClientPackage,
-): { readonly bytes: Buffer | null; readonly aborted: readonly AbortedTransaction[] } {
+): {
+  readonly bytes: Buffer | null;
+  readonly aborted: readonly AbortedTransaction[];
+  readonly throttleMs: number;
+} {
   const check = (code: number): void => {
     if (code !== 0) throw new ProtocolError(code);
   };
-  reader.readInt32(); // throttle_time_ms
+  const throttleMs = reader.readInt32();
   check(reader.readInt16());
   reader.readInt32(); // session_id
-  if (reader.readInt32() < 1) return { bytes: null, aborted: [] };
+  if (reader.readInt32() < 1) return { bytes: null, aborted: [], throttleMs };
   reader.readString(false); // topic
-  if (reader.readInt32() < 1) return { bytes: null, aborted: [] };
+  if (reader.readInt32() < 1) return { bytes: null, aborted: [], throttleMs };
   reader.readInt32(); // partition_index
   check(reader.readInt16());
   reader.readInt64(); // high_watermark
@@ -85,5 +91,5 @@ function answerIn(
     firstOffset: Number(reader.readInt64()),
   }));
   reader.readInt32(); // preferred_read_replica
-  return { bytes: reader.readNullableBytes(false), aborted };
+  return { bytes: reader.readNullableBytes(false), aborted, throttleMs };
 }

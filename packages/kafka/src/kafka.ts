@@ -1,12 +1,15 @@
 /** A Kafka topic as the input of a job. */
 import {
   asDate,
+  type ColumnRecord,
   checkOptions,
+  columnSpecs,
   type DeclaredRecord,
   FanfoldError,
   type JsonLinesOptions,
   jsonLines,
   type MessageFormat,
+  type NestedColumns,
   type NestedFields,
   type OptionNames,
   type Source,
@@ -29,10 +32,13 @@ import {
   type TopicState,
   withReached,
 } from "./offset-ranges.js";
+import { registeredSchemas } from "./schema-registry.js";
 import { type TopicSession, withTopic } from "./topic-session.js";
 
 export interface KafkaOptions extends Pick<JsonLinesOptions, "dateFormat" | "timeZone" | "longNumbers"> {
   readonly topic: string;
+  /** The format of the values. `"avro"` needs a schema registry in `SCHEMA_REGISTRY_URL`. Default: `"json"`. */
+  readonly format?: "json" | "avro" | undefined;
   /** The time of the first message that a new load reads. Later runs ignore it. Default: the oldest message. */
   readonly startAt?: Date | TemporalTime | undefined;
   /** The most offsets that one run reads, divided among the partitions. Default: no limit. */
@@ -58,14 +64,15 @@ export interface KafkaMessage<Value, Key = string> {
 }
 
 type GivenOptions = KafkaOptions & {
-  readonly fields?: NestedFields | undefined;
+  readonly fields?: NestedFields | NestedColumns | undefined;
   readonly as?: Reading["as"] | undefined;
 };
 
 const optionNames: OptionNames<GivenOptions> = {
   topic: ["topics", "subscribe"],
   fields: ["columns", "schema"],
-  as: ["format"],
+  as: [],
+  format: ["valueFormat"],
   startAt: ["since", "from", "startingTimestamp", "startingOffsets"],
   maxMessages: ["limit", "maxOffsetsPerTrigger"],
   skipLost: ["failOnDataLoss"],
@@ -78,7 +85,8 @@ const optionNames: OptionNames<GivenOptions> = {
 
 /**
  * Reads the committed messages of a topic, up to its present end. Within `newRows()`, each run reads only those that are new. A row
- * is a message's JSON value, with `fields` as in `jsonLines()`. With `as: "messages"`, it also has the key, headers, time, partition
+ * is a message's JSON value, with `fields` as in `jsonLines()`, or with `format: "avro"` its Avro record, with `fields` as in `avro()`.
+ * With `as: "messages"`, it also has the key, headers, time, partition
  * and offset. With `as: "bytes"`, its key and value are not decoded.
  *
  * It needs the package `@platformatic/kafka`. The brokers are set in the workers' environment: `KAFKA_BROKERS`, `KAFKA_USERNAME` and so on.
@@ -93,6 +101,12 @@ export function kafka<const F extends NestedFields>(
 export function kafka<const F extends NestedFields>(
   options: KafkaOptions & { readonly fields: F; readonly as: "messages" },
 ): Source<KafkaMessage<DeclaredRecord<F>>>;
+export function kafka<const F extends NestedColumns>(
+  options: KafkaOptions & { readonly format: "avro"; readonly fields: F; readonly as?: "values" },
+): Source<ColumnRecord<F>>;
+export function kafka<const F extends NestedColumns>(
+  options: KafkaOptions & { readonly format: "avro"; readonly fields: F; readonly as: "messages" },
+): Source<KafkaMessage<ColumnRecord<F>>>;
 export function kafka(
   options: KafkaOptions & { readonly as: "bytes" },
 ): Source<KafkaMessage<Uint8Array, Uint8Array>>;
@@ -103,26 +117,12 @@ export function kafka<T = unknown>(options: KafkaOptions & { readonly as?: "valu
 export function kafka(options: GivenOptions): Source<unknown> {
   const problem = problemOf(options ?? {});
   if (problem !== undefined) throw new FanfoldError("JOB_INVALID", `kafka: ${problem}`);
-  const {
-    topic,
-    fields,
-    dateFormat,
-    timeZone,
-    longNumbers,
-    as = "values",
-    skipLost = false,
-    envPrefix = "KAFKA",
-  } = options;
-  const lines = jsonLines({
-    ...(fields && { fields }),
-    ...(dateFormat && { dateFormat }),
-    ...(timeZone !== undefined && { timeZone }),
-    ...(longNumbers && { longNumbers }),
-  });
-  const json = lines.reader as NonNullable<MessageFormat["json"]>;
+  const { topic, as = "values", skipLost = false, envPrefix = "KAFKA" } = options;
+  const values = valueFormat(options);
   const reading: Reading = { topic, envPrefix, as, skipLost };
   const read: MessageFormat["read"] = (split, { warn }) => messageBatches(reading, split as TopicSplit, warn);
-  if (as === "values") Object.defineProperty(read, sourceColumns, { value: json.fields });
+  if (as === "values")
+    Object.defineProperty(read, sourceColumns, { value: (values.json ?? values.avro)?.fields });
   checkOptions("kafka", options, optionNames);
   return {
     reader: {
@@ -130,13 +130,35 @@ export function kafka(options: GivenOptions): Source<unknown> {
       name: `kafka:${topic}`,
       isPlain: true,
       ...listing(reading, options),
-      messages: { ...(as !== "bytes" && { json }), read },
+      messages: { ...values, read },
     },
   };
 }
 
+function valueFormat(options: GivenOptions): Pick<MessageFormat, "json" | "avro"> {
+  const { as, format, fields, dateFormat, timeZone, longNumbers, envPrefix = "KAFKA" } = options;
+  if (format === "avro")
+    return {
+      avro: {
+        ...(fields && { fields: columnSpecs("kafka", fields as NestedColumns) }),
+        schemasOf: (id, place) => registeredSchemas(envPrefix, id, place),
+      },
+    };
+  const { reader } = jsonLines({
+    ...(fields && { fields: fields as NestedFields }),
+    ...(dateFormat && { dateFormat }),
+    ...(timeZone !== undefined && { timeZone }),
+    ...(longNumbers && { longNumbers }),
+  });
+  return as === "bytes" ? {} : { json: reader as NonNullable<MessageFormat["json"]> };
+}
+
 function problemOf({
   topic,
+  format,
+  dateFormat,
+  timeZone,
+  longNumbers,
   fields,
   as = "values",
   startAt,
@@ -149,6 +171,11 @@ function problemOf({
     return 'topic must be the name of one topic: letters, digits, ".", "_" or "-"';
   if (!["values", "messages", "bytes"].includes(as)) return 'as must be "values", "messages" or "bytes"';
   if (as === "bytes" && fields !== undefined) return 'fields cannot be used with as: "bytes"';
+  if (!["json", "avro"].includes(format ?? "json"))
+    return 'format must be "json" or "avro". Read other formats with as: "bytes"';
+  if (as === "bytes" && format !== undefined) return 'format cannot be used with as: "bytes"';
+  if (format === "avro" && (dateFormat ?? timeZone ?? longNumbers) !== undefined)
+    return 'dateFormat, timeZone and longNumbers cannot be used with format: "avro", whose schemas give the types';
   if (startAt !== undefined && !((asDate(startAt)?.getTime() ?? -1) >= 0))
     return "startAt must be a Date or a Temporal time, not before 1970";
   for (const [name, count] of Object.entries({ maxMessages, splits }))

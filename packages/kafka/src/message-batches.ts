@@ -99,12 +99,13 @@ function nextBatch(
     ends.push(cursor.valueEnd - base);
   }
   if (offsets.length === 0) return undefined;
-  const recordOf: MessageBatch["recordOf"] = (index, value, problem) => {
+  const recordOf: MessageBatch["recordOf"] = (index, value, problem, decodedKey) => {
     const message = messages[index]!;
     if (as === "bytes") return message;
     const { key } = message;
-    if (key !== undefined && !isUtf8(key)) throw problem('its key is not UTF-8. Read it with as: "bytes"');
-    return { ...message, key: key?.toString(), value };
+    if (decodedKey === undefined && key !== undefined && !isUtf8(key))
+      throw problem('its key is not UTF-8. Read it with as: "bytes"');
+    return { ...message, key: decodedKey ?? key?.toString(), value };
   };
   const bytes = cursor.bytes.subarray(base, cursor.end);
   return {
@@ -113,6 +114,7 @@ function nextBatch(
     bytes,
     starts,
     ends,
+    keys: messages.map(({ key }) => key),
     recordOf: as === "values" ? undefined : recordOf,
   };
 }

@@ -21,7 +21,13 @@ const timeouts = { connectTimeout: 5_000, requestTimeout: 15_000 } as const;
 /** By default, Kafka replaces a dead leader after 9 seconds. */
 const patienceMs = 20_000;
 const pauseMs = { first: 50, most: 1_000 } as const;
-const [metadataKey, fetchKey] = [3, 1];
+const metadataKey = 3;
+/** The requests that every run makes. */
+const neededVersions = [
+  { name: "Fetch", key: 1, version: 11 },
+  { name: "ListOffsets", key: 2, version: 5 },
+  { name: "Metadata", key: metadataKey, version: 8 },
+] as const;
 const topicResource = 2;
 /** The default of `delete.retention.ms`. */
 const tombstoneMsDefault = 24 * 3_600_000;
@@ -164,7 +170,17 @@ export class TopicSession {
   }
 
   /** Returns at least one batch, from the one with this offset on; undefined if the partition does not have that offset. */
-  fetch(partition: number, offset: number): Promise<Fetched | undefined> {
+  async fetch(partition: number, offset: number): Promise<Fetched | undefined> {
+    for (;;) {
+      const fetched = await this.#fetchOnce(partition, offset);
+      // A throttled answer is a sign of life, so it does not count against the patience for a dead leader.
+      if (fetched?.throttleMs)
+        await setTimeout(fetched.throttleMs, undefined, { signal: this.#closed.signal });
+      if (fetched?.batches.length !== 0) return fetched;
+    }
+  }
+
+  #fetchOnce(partition: number, offset: number): Promise<Fetched | undefined> {
     return this.#retried(async () => {
       const connection = await this.#leaderOf(partition);
       return await fetchFrom(this.client, connection, { topic: this.topic, partition, offset }).catch(
@@ -210,8 +226,14 @@ export class TopicSession {
     const [{ client, topic }, connection] = [this, await this.#connectionTo(address)];
     const { apiKeys } = await client.apiVersionsV1.api.async(connection);
     const latestOf = (key: number): number => apiKeys.find(({ apiKey }) => apiKey === key)?.maxVersion ?? 0;
-    if (latestOf(fetchKey) < 11 || latestOf(metadataKey) < 8)
-      throw new FanfoldError("INPUT_UNSUPPORTED", "kafka() needs brokers of Kafka 2.3 or later.");
+    const lacking = neededVersions.filter(({ key, version }) => latestOf(key) < version);
+    if (lacking.length > 0) {
+      const list = lacking.map(
+        ({ name, key, version }) => `${name} ${version} (its latest is ${latestOf(key)})`,
+      );
+      const message = `The broker at ${address.host}:${address.port} lacks versions of requests that kafka() needs: ${list.join(", ")}. Kafka has them since 2.3, but Azure Event Hubs and older releases of Redpanda do not. Upgrade the brokers, or export the topic to files.`;
+      throw new FanfoldError("INPUT_UNSUPPORTED", message, { details: { retry: "never" } });
+    }
     const { api } = latestOf(metadataKey) < 10 ? client.metadataV8 : client.metadataV10;
     return await api
       .async(connection, [topic], false, false, false)

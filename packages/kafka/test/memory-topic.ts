@@ -156,6 +156,7 @@ export class MemoryTopic {
       apiVersionsV1: api(() => ({
         apiKeys: [
           { apiKey: 1, maxVersion: 11 },
+          { apiKey: 2, maxVersion: 5 },
           { apiKey: 3, maxVersion: 10 },
         ],
       })),

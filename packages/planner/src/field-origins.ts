@@ -115,9 +115,13 @@ export function nameBefore(step: Step, name: string, { code }: PipelineSteps): s
 
 function hasOwnSchemas(
   reader: InputSpec,
-): reader is InputSpec & { readonly kind: "csv" | "parquet" | "arrow" } {
+): reader is InputSpec & { readonly kind: "csv" | "parquet" | "arrow" | "avro" } {
   if (reader.kind === "csv") return !reader.fields && !reader.givesCells;
-  return (reader.kind === "parquet" || reader.kind === "arrow") && !reader.fields && !reader.table;
+  return (
+    (reader.kind === "parquet" || reader.kind === "arrow" || reader.kind === "avro") &&
+    !reader.fields &&
+    !reader.table
+  );
 }
 
 /** Adds the names that the rows have in its place. */

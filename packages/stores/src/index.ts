@@ -1,3 +1,4 @@
+export { bzip2Decompressor } from "./bytes/bzip2-decompressor.js";
 export { ConvertedBlock, converted, utf8Of } from "./bytes/converted-lines.js";
 export { DecompressingReader } from "./bytes/decompressing-reader.js";
 export {

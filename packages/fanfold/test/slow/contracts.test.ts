@@ -1,6 +1,8 @@
 import { once } from "node:events";
+import { avroContainerOf, avroLibrary } from "@fanfold/formats";
 import {
   arrow,
+  avro,
   csv,
   defineFormat,
   defineSource,
@@ -200,7 +202,7 @@ describe("sinkContract", () => {
   });
 });
 
-describe("formatContract", () => {
+describe("formatContract", async () => {
   const fields = { id: "int32", name: "string", price: "number" } as const;
   const items = Array.from({ length: 40 }, (_, id) => ({
     id,
@@ -211,6 +213,13 @@ describe("formatContract", () => {
   const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
   const typed = { ...fields, day: "date" } as const;
   const dated = items.map((item) => ({ ...item, day: new Date(Date.UTC(2024, 1, item.id)) }));
+  const avroFields = Object.entries({ id: "int", name: "string", price: "double" }).map(([name, type]) => ({
+    name,
+    type,
+  }));
+  const schema = { type: "record", name: "Item", fields: avroFields };
+  const type = (await avroLibrary()).compile(schema);
+  const avroFile = await avroContainerOf(items, { schema: JSON.stringify(schema), type, notes: {} });
   // A new kind of reader does not compile until it is listed here. Formats of users follow below, and `files` reads no content.
   const byKind: Record<
     Exclude<ReaderSpec["kind"], "own" | "files">,
@@ -244,6 +253,7 @@ describe("formatContract", () => {
       }),
       "{ stream }": formatContract({ format: arrow({ stream: true, compression: "lz4" }), records: items }),
     },
+    avro: { "{ fields }": formatContract({ format: avro({ fields }), file: avroFile, records: items }) },
     xlsx: {
       "{ fields }": formatContract({
         format: xlsx({ fields: typed }),

@@ -8,7 +8,7 @@ export type RecordMaker = (values: readonly unknown[]) => unknown;
  * Returns a function that creates records with a generated object literal, which is several times faster than
  * assigning each field.
  */
-export function objectMaker(fields: readonly FieldSpec[]): RecordMaker {
+export function objectMaker(fields: readonly Pick<FieldSpec, "name">[]): RecordMaker {
   const literal = literalCode(fields.map(({ name }, index) => [name, `values[${index}]`]));
   return (
     generated<RecordMaker>(`return (values) => (${literal});`) ??

@@ -72,7 +72,7 @@ export class TableColumn {
     const values: unknown[] = [];
     for (let row = 0; row < count; row += 1) {
       try {
-        values.push(this.#valueOf(stored[indices === undefined ? row : indices[row]!]));
+        values.push(this.valueFor(stored[indices === undefined ? row : indices[row]!]));
       } catch (error) {
         onError(row, error);
         values.push(undefined);
@@ -103,7 +103,7 @@ export class TableColumn {
     const values: unknown[] = [];
     try {
       for (let i = 0; i < stored.length; i += 1) {
-        const value = this.#valueOf(stored[i]);
+        const value = this.valueFor(stored[i]);
         if (typeof value === "object") return undefined;
         values.push(value);
       }
@@ -114,7 +114,7 @@ export class TableColumn {
   }
 
   /** Converts one stored value. @throws if it does not match the declared type */
-  #valueOf(raw: unknown): unknown {
+  valueFor(raw: unknown): unknown {
     const value = converted(this.#conversion, raw);
     return this.#field === undefined ? value : fieldValue(value, this.#field);
   }

@@ -1,4 +1,4 @@
-/** Makes the records of typed tables (Parquet, Arrow): finds the declared columns in a file, and converts and checks their values. */
+/** Makes the records of typed tables (Parquet, Arrow, Avro): finds the declared columns in a file, and converts and checks their values. */
 
 import {
   type ColumnSpec,
@@ -15,6 +15,7 @@ import type { AsText, Conversion } from "../values/stored-values.js";
 import { AbsentParts } from "./absent-parts.js";
 import { ColumnNames } from "./column-names.js";
 import { absentToWarnOf, seenColumns } from "./optional-columns.js";
+import { objectMaker, type RecordMaker } from "./record-makers.js";
 import type { StoredPart } from "./stored-parts.js";
 import { type BulkConversion, ColumnsBatch, type StoredCells, TableColumn } from "./table-columns.js";
 import type { TableSpec } from "./table-schema.js";
@@ -82,6 +83,7 @@ export class TableRows {
   readonly #columns: readonly TableColumn[];
   readonly #isPruned: boolean;
   readonly #isRead: (name: string) => boolean;
+  #make: RecordMaker | undefined;
 
   /** @throws `RECORD_MALFORMED` if the file lacks a required column */
   constructor(spec: TableSpec, table: StoredTable, warn: Warn) {
@@ -165,6 +167,23 @@ export class TableRows {
       offsetOf: (index) => numberOf(rows[index]!),
       malformed: [...malformed.values()],
     };
+  }
+
+  /** Returns one record, for a format that stores rows. @throws the error that `problem` creates */
+  record(
+    stored: unknown,
+    cellOf: (stored: unknown, index: number) => unknown,
+    problem: (reason: string) => FanfoldError,
+  ): unknown {
+    this.#make ??= objectMaker(this.#columns);
+    const values: unknown[] = [];
+    try {
+      for (const column of this.#columns)
+        values.push(column.valueFor(column.index < 0 ? undefined : cellOf(stored, column.index)));
+    } catch (error) {
+      throw problem(`the column "${this.#columns[values.length]!.name}" ${(error as Error).message}`);
+    }
+    return this.#make(values);
   }
 
   #all({ columns, hasRows }: StoredTable, warn: Warn): readonly TableColumn[] {

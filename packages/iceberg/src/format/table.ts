@@ -1,8 +1,8 @@
 /** One state of a table: its metadata, and the way to its manifests. */
+import { decompressed } from "@fanfold/formats";
 import { FanfoldError } from "@fanfold/job";
 import { bytesOf, resolveLocation, wholeFile } from "@fanfold/stores";
 import { avroBlocks } from "./avro.js";
-import { decompressed } from "./decompressed.js";
 import { type Entry, type Manifest, naming, statuses } from "./manifests.js";
 import {
   currentSnapshot,

@@ -33,6 +33,7 @@ export const readerFacts: Readonly<Record<ReaderSpec["kind"], ReaderFacts>> = {
   own: { unit: "stream", isText: false, place: "line", hasColumns: false },
   parquet: typedTable,
   arrow: typedTable,
+  avro: { ...typedTable, place: "byte" },
   xlsx: typedTable,
 };
 

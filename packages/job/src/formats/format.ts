@@ -156,6 +156,12 @@ export interface ArrowSpec {
   readonly isStream?: true;
 }
 
+export interface AvroSpec {
+  readonly kind: "avro";
+  /** If absent, all fields of the file's schema are read. */
+  readonly fields?: readonly ColumnSpec[];
+}
+
 /** The options of `xlsx()` as plain data. */
 export interface XlsxSpec {
   readonly kind: "xlsx";
@@ -249,6 +255,7 @@ export type ReaderSpec = InFolders &
     | OwnReaderSpec
     | ParquetSpec
     | ArrowSpec
+    | AvroSpec
     | XlsxSpec
     | { readonly kind: "files" }
     | { readonly kind: "fixedRecords"; readonly bytes: number; readonly keyBytes: number }

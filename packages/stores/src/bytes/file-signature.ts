@@ -52,10 +52,6 @@ const sqlite: Signature = {
   extract: (path) => `sqlite3 -csv -header ${shellWord(path)} "SELECT * FROM TABLE" > TABLE.csv`,
 };
 
-const avro: Signature = {
-  is: "an Avro file",
-  recipe: "read it with the package avsc, as in from(avro.createFileDecoder(path))",
-};
 /** XML is text, and so has no signature. Its readers recognize it. */
 export const xmlRecipe: string =
   "use the package fast-xml-parser, as in from(path, wholeFiles()).flatMap(({ text }) => [new XMLParser().parse(text).orders.order].flat())";
@@ -92,7 +88,7 @@ const table: readonly (readonly [Signature, ...Magic[]])[] = [
   [zip, [0, "PK\x07\x08"]],
   [{ ...office, is: "an Office document, such as .xls" }, [0, "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"]],
   [{ is: "a Parquet file", reader: "parquet()" }, [0, "PAR1\x15"]],
-  [avro, [0, "Obj\x01"]],
+  [{ is: "an Avro file", reader: "avro()" }, [0, "Obj\x01"]],
   [{ is: "an Arrow file", reader: "arrow()" }, [0, "ARROW1\0\0"]],
   [{ is: "an Arrow stream", reader: "arrow()" }, [0, "\xff\xff\xff\xff"], [7, "\0"], [9, "\0\0\0"]],
   [featherOne, [0, "FEA1\0"]],

@@ -52,7 +52,8 @@ async function formatOf(file: InputRange): Promise<string | undefined> {
   const start = await beginningOf(file, signatureBytes).catch(() => undefined);
   if (start === undefined || start.length === 0) return undefined;
   const signature = signatureOf(start);
-  if (signature?.reader !== undefined) return signature.reader === "parquet()" ? "Parquet" : "Arrow";
+  if (signature?.reader !== undefined)
+    return signature.reader[0]!.toUpperCase() + signature.reader.slice(1, -2);
   if (signature !== undefined && /^\.xls[xm]$/i.test(extensionOf(file))) return "Excel";
   if (signature !== undefined) return signature.is;
   const named = /^\.(?:nd)?(json|csv|tsv)/i.exec(extensionOf(file))?.[1]?.toUpperCase();

@@ -5,7 +5,11 @@ import { type Survey, sampleLimits } from "./survey.js";
 
 /** Keeps the bigints of a column whose statistics or first rows need them. The reader refuses a later value that a number would round. */
 export async function withSmallIntegers(reader: ReaderSpec, survey: Survey): Promise<ReaderSpec> {
-  if ((reader.kind !== "parquet" && reader.kind !== "arrow") || reader.fields === undefined) return reader;
+  if (
+    (reader.kind !== "parquet" && reader.kind !== "arrow" && reader.kind !== "avro") ||
+    reader.fields === undefined
+  )
+    return reader;
   const wide = new Set(reader.fields.filter(hasBigints).map(({ name }) => name));
   const open = survey.fields.filter(
     ({ name, declared, hasLargeIntegers }) =>

@@ -29,7 +29,7 @@ import { type FieldGuess, type Findings, type Survey, sampleOf } from "./survey.
 import { surveyCsv } from "./survey-csv.js";
 import { surveyJson, withProvenJson } from "./survey-json.js";
 import { surveyLogged } from "./survey-logged.js";
-import { surveyTable } from "./survey-table.js";
+import { surveyTable, type TableFormat } from "./survey-table.js";
 import { surveyXlsx } from "./survey-xlsx.js";
 import { zipKindOf, zippedTables } from "./zipped-tables.js";
 
@@ -147,8 +147,8 @@ async function isDamaged(file: InputRange, given: GuessOptions): Promise<boolean
   try {
     const { format } = await surveyFiles([file], given);
     return (
-      /\.(?:parquet|arrow|feather|xlsx)$/i.test(withoutQuery(file.path)) &&
-      !["parquet", "arrow", "xlsx"].includes(format)
+      /\.(?:parquet|arrow|avro|feather|xlsx)$/i.test(withoutQuery(file.path)) &&
+      !["parquet", "arrow", "avro", "xlsx"].includes(format)
     );
   } catch (error) {
     return !(error instanceof FanfoldError) || error.code !== "RECORD_MALFORMED";
@@ -158,7 +158,7 @@ async function isDamaged(file: InputRange, given: GuessOptions): Promise<boolean
 async function surveyFiles(files: readonly InputRange[], given: GuessOptions): Promise<Findings> {
   const start = await beginningOf(files[0]!, signatureBytes);
   const reader = signatureOf(start)?.reader;
-  if (reader !== undefined) return await surveyTable(files, reader === "parquet()" ? "parquet" : "arrow");
+  if (reader !== undefined) return await surveyTable(files, reader.replace("()", "") as TableFormat);
   // An encrypted workbook is no zip file, and its reader says so.
   const isLocked =
     /\.xls[xm]$/i.test(withoutQuery(files[0]!.path)) && start.toString("hex", 0, 4) === "d0cf11e0";

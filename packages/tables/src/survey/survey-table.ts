@@ -1,4 +1,4 @@
-/** Finds the fields of Parquet and Arrow files, which store their types. */
+/** Finds the fields of Parquet, Arrow and Avro files, which store their types. */
 
 import type { FileLook, StoredType } from "@fanfold/formats";
 import { filesToLookInto, lookIntoFile } from "@fanfold/formats";
@@ -7,10 +7,9 @@ import { fieldOf } from "./cell-types.js";
 import { noted, warning } from "./notes.js";
 import { type Findings, fieldNamesOf, readerOf, type TypeGuess } from "./survey.js";
 
-export async function surveyTable(
-  files: readonly InputRange[],
-  format: "parquet" | "arrow",
-): Promise<Findings> {
+export type TableFormat = "parquet" | "arrow" | "avro";
+
+export async function surveyTable(files: readonly InputRange[], format: TableFormat): Promise<Findings> {
   const call = { format, options: {}, fields: [] };
   const looks: FileLook[] = [];
   const reader = readerOf(call);

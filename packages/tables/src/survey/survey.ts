@@ -6,6 +6,7 @@ import { fileRecords, readAhead } from "@fanfold/formats";
 import {
   type ArchiveSpec,
   arrow,
+  avro,
   csv,
   decimal,
   delta,
@@ -50,9 +51,17 @@ export const noValueNote = "it has no value in these rows";
 export type TypeGuess = Omit<FieldGuess, "name">;
 
 type FormatName =
-  "csv" | "jsonLines" | "parquet" | TableKind["kind"] | "arrow" | "xlsx" | "textLines" | "splitFields";
+  | "csv"
+  | "jsonLines"
+  | "parquet"
+  | TableKind["kind"]
+  | "arrow"
+  | "avro"
+  | "xlsx"
+  | "textLines"
+  | "splitFields";
 
-const formats = { csv, jsonLines, parquet, delta, iceberg, arrow, xlsx, textLines, splitFields };
+const formats = { csv, jsonLines, parquet, delta, iceberg, arrow, avro, xlsx, textLines, splitFields };
 
 export interface ReaderCall {
   readonly format: FormatName;

@@ -24,7 +24,7 @@ export interface ZippedTables {
   readonly notes: readonly Note[];
 }
 
-const tableExtension = /^\.(?:csv|tsv|(?:nd|geo)?json|jsonl|parquet|arrows?|feather|xls[xm])\b/i;
+const tableExtension = /^\.(?:csv|tsv|(?:nd|geo)?json|jsonl|parquet|arrows?|avro|feather|xls[xm])\b/i;
 const documentation = /(?:^|\/)(?:read_?me|licen[cs]e(?![a-z]))[^/]*\.txt$|^__MACOSX\//i;
 /** Matches `LicenseTerms.txt`, but also `licensees.txt`. */
 const licenceOrData = /(?:^|\/)licen[cs]e[^/]*\.txt$/i;
