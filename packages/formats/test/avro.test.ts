@@ -144,6 +144,17 @@ describe.skipIf(!hasFastavro)("avro()", () => {
     expect(row).toMatchObject({ price: expect.any(Decimal) });
   });
 
+  it("reads the longs around each power of two", async () => {
+    const records =
+      '[{"n": sign * (2**bits + step)} for bits in range(63) for step in [-1, 0, 1] for sign in [1, -1]]';
+    const expected = Array.from({ length: 63 }, (_, bits) => 2n ** BigInt(bits))
+      .flatMap((power) => [power - 1n, power, power + 1n])
+      .flatMap((n) => [{ n }, { n: -n }]);
+    expect(
+      await rowsIn(avro({ fields: { n: "bigint" } }).reader, await written({ n: "long" }, records)),
+    ).toEqual(expected);
+  });
+
   it("refuses a long that a number would round, or skips its row", async () => {
     const path = await written({ id: "long" }, '[{"id": n} for n in [1, 2**53 + 1, 3]]');
     const { reader } = avro({ fields: { id: "number" } });

@@ -12,8 +12,13 @@ export interface AvroLibrary {
 
 /** The library's cursor in a buffer. It may move beyond the end. */
 interface Tap {
+  pos: number;
   readLong(): number;
   isValid(): boolean;
+}
+
+interface Readable {
+  _read(tap: Tap): unknown;
 }
 
 let library: Promise<AvroLibrary> | undefined;
@@ -28,7 +33,7 @@ async function load(): Promise<AvroLibrary> {
   /** The library trusts an array's length, so a damaged one would exhaust the memory. */
   class BoundedArray extends types.ArrayType {
     _read(tap: Tap): unknown[] {
-      const [type, items] = [this.itemsType as unknown as { _read(tap: Tap): unknown }, [] as unknown[]];
+      const [type, items] = [this.itemsType as unknown as Readable, [] as unknown[]];
       for (let count = tap.readLong(); count !== 0 && tap.isValid(); count = tap.readLong()) {
         // A negative count is followed by the size in bytes.
         if (count < 0) tap.readLong();
@@ -39,16 +44,24 @@ async function load(): Promise<AvroLibrary> {
   }
   const typeHook = (schema: unknown, options: unknown): Type | undefined =>
     (schema as { type?: unknown }).type === "array" ? new BoundedArray(schema as never, options) : undefined;
+  const long = types.LongType.__with({
+    fromBuffer: (bytes: Buffer) => bytes.readBigInt64LE(),
+    toBuffer: (value: bigint) => Buffer.from(BigInt64Array.of(value).buffer),
+    fromJSON: BigInt,
+    toJSON: Number,
+    isValid: (value: unknown) => typeof value === "bigint",
+    compare: (one: bigint, other: bigint) => Number(one > other) - Number(one < other),
+  });
+  // That type makes a buffer for each value. Most are small enough to be read exactly as numbers, which is much faster.
+  const read = (tap: Tap): unknown => {
+    const [start, value] = [tap.pos, tap.readLong()];
+    if (Math.abs(value) < 2 ** 52) return BigInt(value);
+    tap.pos = start;
+    return (long as unknown as Readable)._read(tap);
+  };
   return {
     compile: (schema) => Type.forSchema(schema as never, { typeHook }),
-    exactLong: types.LongType.__with({
-      fromBuffer: (bytes: Buffer) => bytes.readBigInt64LE(),
-      toBuffer: (value: bigint) => Buffer.from(BigInt64Array.of(value).buffer),
-      fromJSON: BigInt,
-      toJSON: Number,
-      isValid: (value: unknown) => typeof value === "bigint",
-      compare: (one: bigint, other: bigint) => Number(one > other) - Number(one < other),
-    }),
+    exactLong: Object.create(long, { _read: { value: read } }),
   };
 }
 
