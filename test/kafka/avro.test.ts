@@ -119,7 +119,7 @@ describe.skipIf(!canTestKafka || !hasRegistry || !hasFastavro)(
       expect(load.rows()).toEqual([{ id: 1, to: { city: "Rom" }, via: "Ulm" }]);
     });
 
-    it("stops at a misspelt optional field", async () => {
+    it("stops at a misspelt optional field, but not at one that the messages merely lack", async () => {
       const load = await avroLoad();
       await send(
         load,
@@ -128,6 +128,8 @@ describe.skipIf(!canTestKafka || !hasRegistry || !hasFastavro)(
       await load
         .define('format: "avro", fields: { ...fields, amuont: "number?" }')
         .fails(/COLUMN_MISSING.*amuont|amuont.*COLUMN_MISSING/s);
+      load.define('format: "avro", fields: { ...fields, amount: "number", note: "string?" }');
+      expect((await load.run()).warnings).toEqual([]);
     });
 
     it("names a bad message and commits nothing, or skips it if asked", async () => {

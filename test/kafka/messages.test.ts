@@ -336,15 +336,11 @@ describe.skipIf(!canTestKafka)("kafka()", { timeout: 240_000 }, () => {
     expect([load.ids(), load.rows("_skipped")]).toMatchObject([[1, 2], [{ offset: 1 }]]);
   });
 
-  it("warns of a misspelled optional field, but not of one that the messages merely lack", async () => {
+  it("stops at a misspelled optional field, but not at one that the messages merely lack", async () => {
     const load = await topic();
-    for (const [fields, expected] of [
-      ['{ ID: "int32?" }', /no field "ID"/],
-      ['{ id: "int32", note: "string?" }', /^$/],
-    ] as const) {
-      await load.arrive(2);
-      expect((await load.define(`fields: ${fields}`).run()).warnings.join()).toMatch(expected);
-    }
+    await load.arrive(2);
+    await load.define('fields: { ID: "int32?" }').fails(/DOUBTFUL_RESULT.*no field "ID"/);
+    expect((await load.define('fields: { id: "int32", note: "string?" }').run()).warnings).toEqual([]);
   });
 
   it("reads the whole topic each time without newRows()", async () => {

@@ -7,6 +7,7 @@ import {
   recordPlace,
   type Warn,
 } from "@fanfold/job";
+import { absentToWarnOf, type SeenColumns } from "../columns/optional-columns.js";
 import { TableRows } from "../columns/table-rows.js";
 import { jsonTextOf } from "../values/json-text.js";
 import { type Conversion, converted } from "../values/stored-values.js";
@@ -31,7 +32,13 @@ export class AvroMessages {
 
   constructor(format: NonNullable<MessageFormat["avro"]>, warn: Warn) {
     this.#format = format;
-    this.#warn = warn;
+    // As in JSON, no name is misspelt if the job declares every field that a schema has.
+    const judge = (seen: SeenColumns): readonly string[] =>
+      absentToWarnOf(
+        warn,
+        seen.names.every((name) => seen.declared.includes(name)) ? { ...seen, absent: [] } : seen,
+      );
+    this.#warn = Object.assign((...given: Parameters<Warn>) => warn(...given), { judge });
   }
 
   /** Fetches the schemas of a batch. Its errors are never those of a bad record, so they cannot be skipped. */
