@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { count, from, list, mapOf, newRows, optional, runJob, saveAll, struct, sum } from "fanfold";
 import { iceberg } from "fanfold/iceberg";
 import { beforeEach, describe, expect, it } from "vitest";
-import { tempFolder } from "../harness/fanfold-process.js";
+import { fanfold, tempFolder } from "../harness/fanfold-process.js";
 import { expectFailure } from "../loading/project.js";
 import { canonicalRows, canTestPyiceberg, canTestSpark } from "./oracles.js";
 import { testCatalog } from "./test-catalog.js";
@@ -112,6 +112,14 @@ catalog.create_table(name, Schema(*[NestedField(n + 1, each, kind, required=n ==
 
   it("gets the columns and the partitions of a job that replaces its rows, and keeps its earlier snapshots", async () => {
     await from([{ id: 1, note: "a" }]).save(iceberg({ table, fields, partitionBy: ["note"] }));
+    await python(`from pyiceberg.transforms import IdentityTransform
+with catalog.load_table(name).update_sort_order() as order: order.asc("note", IdentityTransform())`);
+    const retyped = iceberg({ table, fields: { note: "int32" }, partitionBy: [] });
+    await expectFailure(
+      from([{ note: 1 }]).save(retyped, { force: true }),
+      "OUTPUT_EXISTS",
+      "needs another name",
+    );
     const snapshot = await python<string>(
       "result = str(catalog.load_table(name).current_snapshot().snapshot_id)",
     );
@@ -199,6 +207,8 @@ catalog.create_table(name, Schema(*[NestedField(n + 1, each, kind, required=n ==
       import { iceberg } from "fanfold/iceberg";
       export default from(${JSON.stringify(join(folder, "changes.jsonl"))}).write(iceberg(${JSON.stringify({ table, fields, upsert: "id", deleteIf: "gone" })}));`,
     );
+    const trial = await fanfold(["dev", "job.mjs", "--once"], { cwd: folder });
+    expect(trial.exitCode, trial.stderr).toBe(0);
     const run = await runJob(join(folder, "job.mjs"), {
       out: join(folder, "out"),
       mode: "append",

@@ -155,7 +155,12 @@ class Nodes {
     return {
       encoding: { type: "array", items: this.#record("string", value.encoding) },
       hasDecimals: value.hasDecimals,
-      part: () => ({ type: "any" }),
+      part() {
+        const part = value.part();
+        return part.type === "any"
+          ? part
+          : { type: "mapOf", parts: [storedPart("", part, value.hasNulls === true)] };
+      },
       conversion(field) {
         const nested = field && nestingOf(field);
         const convert = value.conversion(nested?.kind === "list" ? nested.item : undefined);

@@ -167,7 +167,9 @@ export function namingFormat(error: unknown, format: string, option: "fields" | 
   const orJson = ["parquet", "arrow"].includes(format) ? ', or declare it as "json" to store any value' : "";
   const advice = error.hasAdvice
     ? ""
-    : `; declare its type with ${format}({ ${option} }), and write values of that type${orJson}`;
+    : format === "delta" || format === "iceberg"
+      ? "; convert the value in the job, or give the table's column and its field a type that holds it"
+      : `; declare its type with ${format}({ ${option} }), and write values of that type${orJson}`;
   return new FanfoldError("VALUE_UNSUPPORTED", `${format}(): ${error.message}${advice}`);
 }
 

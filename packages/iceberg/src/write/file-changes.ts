@@ -1,4 +1,6 @@
 /** The files that a job adds to a table and removes from it: those of its tasks, or the result of its merge. */
+
+import type { ManifestFile } from "@fanfold/stores";
 import {
   limitsLosses,
   MergeColumns,
@@ -30,8 +32,8 @@ export interface FileChange {
 }
 
 interface Change {
-  /** Fails if the change could not be committed to this state. */
-  check(table: Table, files: readonly TableFile[]): Promise<void>;
+  /** Fails if the change could not be committed to this state. Returns the files of a merge, for the job's result. */
+  check(table: Table, files: readonly TableFile[]): Promise<readonly ManifestFile[]>;
   on(table: Table, files: readonly TableFile[]): Promise<FileChange>;
   /** @param isOwn whether the table has the change that `on` has returned last, and not another worker's */
   cleanUp(files: readonly TableFile[], isOwn: boolean): Promise<void>;
@@ -47,13 +49,14 @@ export class WrittenChange implements Change {
     this.#request = request;
   }
 
-  async check(table: Table, files: readonly TableFile[]): Promise<void> {
+  async check(table: Table, files: readonly TableFile[]): Promise<readonly ManifestFile[]> {
     const request = this.#request;
-    if (request.partition === undefined && !limitsLosses(request)) return;
+    if (request.partition === undefined && !limitsLosses(request)) return [];
     const { added, replacement } = await this.on(table, files);
     if (request.partition !== undefined) checkInPartition(table, request, added);
     if (limitsLosses(request))
       checkLosses(table, request, { added, removed: await filesReplacedBy(table, replacement!) });
+    return [];
   }
 
   async on(table: Table, files: readonly TableFile[]): Promise<FileChange> {
@@ -87,10 +90,19 @@ export class MergedChange implements Change {
     this.#request = request;
   }
 
-  async check(table: Table): Promise<void> {
+  async check(table: Table): Promise<readonly ManifestFile[]> {
     const [merge, merged] = await this.#opened(table);
     await merge.check(merged);
     for (const warning of merge.warnings) this.#request.warn?.(warning);
+    return merge.added.map(({ data: { file_path: name, file_size_in_bytes: bytes }, records, sha256 }) => ({
+      name,
+      bytes,
+      records,
+      sha256,
+      stage: "reduce",
+      task: 0,
+      attempt: 0,
+    }));
   }
 
   async on(table: Table): Promise<FileChange> {

@@ -84,7 +84,10 @@ export class IcebergOutput implements TableOutput {
   open(read: readonly string[]): ReturnType<TableOutput["open"]> {
     return asOutput(async () => {
       const table = await this.#created();
-      const [layout, isVended] = [this.#target.planFor(table).layout, await Catalog.current().vends(this.place)];
+      const [layout, isVended] = [
+        this.#target.planFor(table).layout,
+        await Catalog.current().vends(this.place),
+      ];
       const announcement = await this.#upkeep.announce(table, read.includes(catalogScheme + this.place));
       const lastJob = latestJobsOf(table).at(-1);
       const description = jsonOf({ ...layout, isVended, lastJob, announcement });
@@ -113,11 +116,11 @@ export class IcebergOutput implements TableOutput {
     const isEmpty = !this.#isDone && (await asOutput(async () => target.needsNoCommit(table, request)));
     return {
       progress: this.#isDone ? "done" : isEmpty ? "empty" : "due",
-      prepare: (files) =>
-        this.#unlessDone(request, async () => {
+      prepare: async (files) =>
+        (await this.#unlessDone(request, () => {
           target.checkUnchanged(table);
-          await change.check(table, files);
-        }).then(() => []),
+          return change.check(table, files);
+        })) ?? [],
       stage: (files) =>
         this.#unlessDone(request, async () => {
           const plan = target.checkUnchanged(table);
@@ -225,12 +228,13 @@ export class IcebergOutput implements TableOutput {
   }
 
   /** Ignores a failure if the table has the job's rows afterwards: an answer was lost, or another worker was faster. */
-  async #unlessDone(request: PublishRequest, work: () => Promise<void>): Promise<void> {
-    if (this.#isDone) return;
-    await asOutput(work).catch(async (error: unknown) => {
+  async #unlessDone<T>(request: PublishRequest, work: () => Promise<T>): Promise<T | undefined> {
+    if (this.#isDone) return undefined;
+    return await asOutput(work).catch(async (error: unknown) => {
       const now = await this.#load().catch(() => undefined);
       this.#isDone ||= now !== undefined && this.#target.isDone(now, request);
       if (!this.#isDone) throw error;
+      return undefined;
     });
   }
 

@@ -2,9 +2,9 @@
 import type { ColumnSpec } from "@fanfold/job";
 import type { Commit } from "../catalog/catalog.js";
 import { firstPartitionId, jsonOf, type PartitionField, schemaOf, specOf } from "../format/metadata.js";
-import { allFields, type Field, type Type } from "../format/schema.js";
+import { allFields, type Field, partsOf, type Type } from "../format/schema.js";
 import { Table } from "../format/table.js";
-import { fitted, Misfit, unwrittenIn } from "./column-fit.js";
+import { Misfit } from "./column-fit.js";
 import { columnsFor, hasNanos, partitionFieldsOf } from "./new-table.js";
 
 /** A table as it is after these parts of a commit. */
@@ -45,18 +45,16 @@ function withAddedParts(stored: Type, own: Type | undefined): Type {
     : stored;
 }
 
-/** Gives the table exactly the job's columns, for a job that replaces all rows. A column that fits keeps its id. @throws `Misfit` */
+/** Gives the table exactly the job's columns, for a job that replaces all rows. A column of the same type keeps its id. @throws `Misfit` */
 export function withOwnColumns(
   table: Table,
   declared: readonly ColumnSpec[],
   partitionBy: readonly string[] | undefined,
 ): ChangedTable {
   const stored = schemaOf(table.metadata).fields;
-  const columns = columnsFor(declared, lastIdOf(table)).map((own, at) => {
-    const column = stored.find(({ name }) => name === own.name);
-    return column !== undefined && fits(declared[at]!, column)
-      ? { ...column, required: column.required && own.required }
-      : own;
+  const columns = columnsFor(declared, lastIdOf(table)).map((own) => {
+    const column = stored.find(({ name, type }) => name === own.name && shapeOf(type) === shapeOf(own.type));
+    return column === undefined ? own : { ...column, required: column.required && own.required };
   });
   const changed = withColumns(table, columns);
   const ids = new Set(allFields(columns).map(({ id }) => id));
@@ -73,20 +71,20 @@ export function withOwnColumns(
     table.metadata["default-sort-order-id"] && allFields(stored).some(({ id }) => !ids.has(id))
       ? [
           { action: "add-sort-order", "sort-order": { "order-id": 0, fields: [] } },
-          { action: "set-default-sort-order", "sort-order-id": -1 },
+          { action: "set-default-sort-order", "sort-order-id": 0 },
         ]
       : [];
   const result = isSame ? changed : withPartitions(changed, own);
   return { ...result, updates: [...result.updates, ...unsorted] };
 }
 
-function fits(field: ColumnSpec, column: Field): boolean {
-  try {
-    return unwrittenIn([column], fitted([[field.name, field]], [column])) === undefined;
-  } catch (error) {
-    if (error instanceof Misfit) return false;
-    throw error;
-  }
+/** Returns a text that types share if they differ only in their ids. */
+function shapeOf(type: Type): string {
+  if (typeof type === "string") return type.replaceAll(" ", "");
+  return JSON.stringify([
+    type.type,
+    partsOf(type).map((part) => [part.name, part.required, shapeOf(part.type)]),
+  ]);
 }
 
 function lastIdOf({ metadata }: Table): number {
@@ -101,6 +99,15 @@ function withColumns(table: Table, fields: readonly Field[]): ChangedTable {
   if (jsonOf(fields) === jsonOf(old.fields)) return unchanged(table);
   if (metadata["format-version"] < 3 && hasNanos(fields))
     throw new Misfit(`has format version ${metadata["format-version"]}, which has no times with nanoseconds`);
+  const partitions = metadata["partition-specs"].flatMap((spec) => spec.fields);
+  const taken = fields.find(
+    ({ id, name }) => id > lastIdOf(table) && partitions.some((each) => each.name === name),
+  );
+  // A catalog checks the partitions of earlier snapshots against the new columns.
+  if (taken !== undefined)
+    throw new Misfit(
+      `has had a partition "${taken.name}", so a column of another type, or a new one, needs another name`,
+    );
   const all = allFields(fields);
   const keys = old["identifier-field-ids"] ?? [];
   const keepsKeys = keys.every((key) => all.some(({ id, required }) => id === key && required));

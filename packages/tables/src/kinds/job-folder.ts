@@ -1,5 +1,5 @@
 /** The output folder of a job that writes tables. It takes the job's plain files, and those of each table that lies in it. */
-import { FanfoldError, isMergeOutput } from "@fanfold/job";
+import { FanfoldError } from "@fanfold/job";
 import { skippedOutputName, twinOf } from "@fanfold/records";
 import { includesJob, type ManifestFile, manifestName } from "@fanfold/stores";
 import type { Destination } from "../output/committer.js";
@@ -114,9 +114,7 @@ async function checkShared(
 async function newFilesOf(request: PublishRequest, afterStep: AfterStep): Promise<NewFiles> {
   const tasks = request.tasks.map((task) => ({
     ...task,
-    outputs: task.outputs.filter(
-      (file) => (file.records > 0 && !isMergeOutput(file.name)) || twinOf(file) !== undefined,
-    ),
+    outputs: task.outputs.filter((file) => file.records > 0 || twinOf(file) !== undefined),
   }));
   return (await publicationOf({ ...request, mode: "append", tasks }, afterStep)).newFiles();
 }

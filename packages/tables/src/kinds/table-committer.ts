@@ -116,10 +116,9 @@ class TableCommitter implements Committer {
     const open = (await this.#hasEnded(request, begun)) ? [] : begun.filter(isOpen);
     const { listed, result } = await folder.prepare(open.length > 0);
     const merged = await inParallel(open, 1, (each) => each.commit.prepare(filesOf(each, request, listed)));
-    return this.#withOwnStorage(
-      request,
-      result ?? (await manifestWith(request, [...listed, ...merged.flat()])),
-    );
+    const inFolder = merged.filter((_, at) => !hasOwnStorage(open[at]!)).flat();
+    const manifest = result ?? (await manifestWith(request, [...listed, ...inFolder]));
+    return this.#withOwnStorage(request, manifest, new Map(open.map(({ name }, at) => [name, merged[at]!])));
   }
 
   async commit(request: PublishRequest, afterStep: AfterStep): Promise<ShortManifest> {
@@ -231,9 +230,13 @@ class TableCommitter implements Committer {
   }
 
   /** Adds one entry for each table whose files the folder does not know. */
-  #withOwnStorage(request: PublishRequest, manifest: ShortManifest): ShortManifest {
+  #withOwnStorage(
+    request: PublishRequest,
+    manifest: ShortManifest,
+    merged?: ReadonlyMap<string, readonly ManifestFile[]>,
+  ): ShortManifest {
     const entries = this.#tables.filter(hasOwnStorage).map(({ name, table }) => {
-      const files = placedFilesOf(request, name);
+      const files = [...placedFilesOf(request, name), ...(merged?.get(name) ?? [])];
       const sumOf = (field: "records" | "bytes"): number => files.reduce((sum, file) => sum + file[field], 0);
       const sizes = { records: sumOf("records"), bytes: sumOf("bytes"), count: 1 };
       const hash = files.reduce((all, { sha256 }) => all.update(sha256), createHash("sha256"));

@@ -1,5 +1,6 @@
 /** Commits plain files: as a new output, or as an update of an existing one. */
 
+import { isMergeOutput } from "@fanfold/job";
 import { twinOf } from "@fanfold/records";
 import { isInStore, manifestName, outputStoreOf, pendingName } from "@fanfold/stores";
 import type { NamedMark } from "../input/unmarked-outputs.js";
@@ -14,9 +15,15 @@ import { removeAbandoned } from "./updates/abandoned-jobs.js";
 
 /** Chooses how a job's files enter the output: by renames on a disk, and by completing their uploads in a store. */
 export async function publicationOf(
-  request: PublishRequest,
+  given: PublishRequest,
   afterStep: AfterStep,
 ): Promise<Pick<Publication, "prepare" | "commit" | "newFiles"> & { readonly site?: OutputSite }> {
+  // The result of a merge is only for the commit of its table.
+  const tasks = given.tasks.map((task) => ({
+    ...task,
+    outputs: task.outputs.filter(({ name }) => !isMergeOutput(name)),
+  }));
+  const request = { ...given, tasks };
   if (!isInStore(request.out)) return new Publication(request, afterStep);
   const { store, key } = await outputStoreOf(request.out);
   const { ObjectPublication } = await import("./objects/object-publication.js");
