@@ -66,7 +66,13 @@ export function rowCheckOf(text: string): (row: unknown) => void {
         if (value !== null && value !== undefined) checkText(columnText(value, column)!, column);
         else if (key.includes(column.name) && (value === null || Object.hasOwn(row, column.name)))
           throw new PostgresError(`it has null in the column ${column.name} of its key`);
-        else if (checksNulls && column.isRequired && (value === null || Object.hasOwn(row, column.name)))
+        // A missing value leaves a combined column as it is, and only the server knows whether the key is new.
+        else if (
+          checksNulls &&
+          column.isRequired &&
+          column.combinedBy === undefined &&
+          (value === null || Object.hasOwn(row, column.name))
+        )
           throw new PostgresError(`the column ${column.name} is NOT NULL, and cannot take a missing value`);
       }
     } catch (error) {

@@ -7,6 +7,17 @@ import type { PostgresSinkOptions } from "./sink-options.js";
 import { operator } from "./statements.js";
 import type { TargetTable } from "./target-table.js";
 
+/**
+ * A submission refuses such a run first, unless a custom sink hides this one from it.
+ * @throws `PostgresError` if a repeat of the run would add its rows to the totals again
+ */
+export function checkMarked({ combine }: PostgresSinkOptions, isMarked: boolean): void {
+  if (combine !== undefined && !isMarked)
+    throw new PostgresError(
+      "combine would add the rows again if the run were repeated: read the input with newFiles() or newRows(), or give the run a key with once",
+    );
+}
+
 /** @throws `PostgresError` if the sink could not honour the run's key or partition */
 export function checkRun(options: PostgresSinkOptions, { once, partition }: SinkTransaction): void {
   if (once !== undefined && options.commitEvery !== undefined)

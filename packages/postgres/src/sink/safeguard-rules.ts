@@ -6,7 +6,6 @@ import { isWrittenSince, mayBeEdited } from "./read-mark.js";
 import { unseenChangesError } from "./replacement.js";
 import type { Probe, Safeguards } from "./safeguards.js";
 import {
-  assigned,
   batchName,
   differs,
   isDue,
@@ -16,6 +15,7 @@ import {
   locking,
   matching,
   operator,
+  overwritten,
   stored,
 } from "./statements.js";
 import { mergeText, type TargetTable } from "./target-table.js";
@@ -141,7 +141,7 @@ function editRisks(table: TargetTable, { given }: StagedRows): readonly string[]
   // The job has not asked to delete a row that it has never seen.
   if (keepEdits === false) return merge?.mode === "sync" && hasVersions ? deletions : [];
   // A column that the job has not read cannot get an old value back.
-  const overwrites = assigned(table, given)
+  const overwrites = overwritten(table, given)
     .filter(({ name }) => read.columns.includes(name))
     .map(({ name }) => `${isKept(table)} AND ${differs(table, [name])} AND ${mayBeEdited(read, name)}`);
   const risks = [...overwrites, ...deletions];
@@ -181,7 +181,7 @@ function keptEdits(table: TargetTable, rows: StagedRows): readonly Probe[] {
 /** Returns the refusals for fields in which no row has a value, although the stored rows have some. They must run before any write. */
 export function erasures(table: TargetTable, rows: StagedRows): readonly Probe[] {
   if (table.eraseMissing) return [];
-  return assigned(table, rows.unset)
+  return overwritten(table, rows.unset)
     .filter(
       ({ name, hasDefault }) => rows.given.includes(name) || !(hasDefault || table.merge?.mode === "update"),
     )
@@ -197,7 +197,7 @@ export function erasures(table: TargetTable, rows: StagedRows): readonly Probe[]
 
 /** Reports the listed columns that are not written, because no row has their field. */
 export function unsetFields(table: TargetTable, { given, unset }: StagedRows): readonly Probe[] {
-  return assigned(table, unset)
+  return overwritten(table, unset)
     .filter(({ name }) => !given.includes(name))
     .map(({ name }) =>
       finding(

@@ -1,4 +1,10 @@
-import { FanfoldError, mergeModeOf, mergeOptionsProblem, type OptionNames } from "@fanfold/job";
+import {
+  type CombineRule,
+  FanfoldError,
+  mergeModeOf,
+  mergeOptionsProblem,
+  type OptionNames,
+} from "@fanfold/job";
 import type { ServerOptions } from "../server/server-options.js";
 
 export interface PostgresSinkOptions extends ServerOptions {
@@ -52,6 +58,11 @@ export interface PostgresSinkOptions extends ServerOptions {
    */
   readonly wholeGroups?: boolean;
   /**
+   * With `upsert`: the columns whose new values are combined with the stored ones, as in `{ hits: "sum", latest: "max" }`. Missing values
+   * are ignored. The run needs `newFiles()`, `newRows()` or `once`, so that a repeat adds nothing.
+   */
+  readonly combine?: Readonly<Record<string, CombineRule>>;
+  /**
    * In a job that reads this table: `update`, `upsert` and `sync` leave out the rows that have changed since the read, and `replace`
    * fails if there are any. `false` overwrites them. An explicit `true` also fails the job if it is not seen to read the table. Default: true.
    */
@@ -88,6 +99,7 @@ export const optionNames: OptionNames<PostgresSinkOptions> = {
   commitEvery: ["batchSize"],
   newer: ["sequenceBy"],
   wholeGroups: [],
+  combine: ["accumulate", "increment"],
   keepEdits: [],
   deleteIf: ["deleteWhen"],
   addColumns: ["mergeSchema"],
@@ -118,6 +130,7 @@ function problemOf(options: PostgresSinkOptions): string | undefined {
     return `keepIfSkipped cannot be used with ${mode}`;
   if (replace === true && (mode === "update" || mode === "sync"))
     return `${mode} cannot be used with replace`;
+  if (replace === true && options.combine !== undefined) return "combine cannot be used with replace";
   const given = [...[newer].flat(), deleteIf].filter((name) => name !== undefined);
   if (given.some((name) => typeof name !== "string" || name === ""))
     return "newer must name fields, and deleteIf one field";
@@ -142,6 +155,8 @@ function batchProblemOf(options: PostgresSinkOptions): string | undefined {
   if (commitEvery === undefined) return undefined;
   if (!Number.isSafeInteger(commitEvery) || commitEvery < 1)
     return "commitEvery must be a whole number of rows, at least 1";
+  if (options.combine !== undefined)
+    return "commitEvery cannot be used with combine, because a run after an interruption would add the finished batches again";
   if (mergeModeOf(options) === undefined || replace === true)
     return "commitEvery needs update, upsert or sync, and not replace, because only those can be completed by running the job again";
   return addColumns

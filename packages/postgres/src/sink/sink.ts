@@ -54,7 +54,7 @@ import { watchingBlockers } from "./prepared-blockers.js";
 import { completeRows, emptying, unseenChangesError } from "./replacement.js";
 import { descriptionOf, rowCheckOf } from "./row-check.js";
 import { rowStream } from "./row-stream.js";
-import { checkRun, withPartition } from "./run-options.js";
+import { checkMarked, checkRun, withPartition } from "./run-options.js";
 import { warningsOf } from "./safeguards.js";
 import { checkValues, optionNames, type PostgresSinkOptions } from "./sink-options.js";
 import { type SinkSession, StagingTables } from "./staging-tables.js";
@@ -98,6 +98,7 @@ export function postgresSink(options: PostgresSinkOptions): TransactionalSink<Po
       deleteIf: options.deleteIf,
       within: options.within,
       wholeGroups: options.wholeGroups,
+      combine: options.combine,
     },
   };
   // A sink that is built from this one with a spread may change its rows or its steps, so it must not inherit the extension.
@@ -263,6 +264,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     loadsFiles: boolean,
     { partition }: Pick<SinkTransaction, "partition"> = {},
   ): Promise<{ readonly table: TargetTable; readonly isStaged: boolean }> {
+    checkMarked(this.#options, loadsFiles);
     const table = await withPartition(client, await openTarget(client, this.#options), partition);
     await checkTarget(client, table);
     if (table.keepEdits && !table.hasVersions) throw unseenChangesError(table);

@@ -9,6 +9,7 @@ import type { Client } from "pg";
 import { quotedIdentifier, quotedText } from "../server/quoting.js";
 import { codeOf } from "../server/server-errors.js";
 import { PostgresError } from "../server/server-options.js";
+import { combines } from "./combined-columns.js";
 import { type Entry, type Ledger, stagingPrefix } from "./ledger.js";
 import { LoadMarks } from "./load-marks.js";
 import { emptying } from "./replacement.js";
@@ -288,8 +289,10 @@ export class StagingTables {
     const problem = await this.#keyProblem(name, table, keysOf(table));
     if (problem !== undefined) throw new PostgresError(problem);
     if (table.keyCollations.size === 0 || table.newer !== undefined) return;
-    // Only a warning, because a job may change the spelling of a key by deleting the old one.
     const collision = await this.#keyProblem(name, table, collatedKeysOf(table));
+    // An UPDATE would add only one of the rows.
+    if (collision !== undefined && combines(table)) throw new PostgresError(`${collision} by its collation`);
+    // Only a warning, because a job may change the spelling of a key by deleting the old one.
     if (collision !== undefined)
       warnJob({
         code: "JOIN_AMBIGUOUS",
@@ -367,7 +370,11 @@ function statementsOf(table: TargetTable, move: Move): readonly string[] {
   return [...table.creation, ...emptying(table), ...moving(table, move)];
 }
 
-/** A deletion has nulls outside its key, which a domain may forbid. The target checks the domains of the other rows. */
+/**
+ * A deletion has nulls outside its key, which a domain may forbid. So it may the negative part of a sum. The target checks the
+ * domains of the values that it stores.
+ */
 function stagedTypeOf({ deleteIf, key }: TargetTable, column: TargetColumn): string {
+  if (column.combinedBy !== undefined) return column.underlying;
   return deleteIf === undefined || key!.includes(column.name) ? column.declared : column.underlying;
 }

@@ -1,5 +1,6 @@
 /** The statements that move the rows of a staging table to the sink's table. */
 import { quotedIdentifier, quotedText } from "../server/quoting.js";
+import { nextValue } from "./combined-columns.js";
 import { flagColumn, type TargetTable } from "./target-table.js";
 
 export function lockOf({ sqlName }: TargetTable): string {
@@ -36,7 +37,7 @@ export interface Move {
   readonly isJoint: boolean;
   /**
    * Updates the existing rows with `UPDATE`. `ON CONFLICT` checks the row that it would insert before it looks for the
-   * key, and so fails if a constraint needs a column that is not given.
+   * key, and so fails if a constraint needs a column that is not given, or holds only for a combined value.
    */
   readonly updatesFirst: boolean;
 }
@@ -89,9 +90,14 @@ export function stored({ sqlName, heirs, reachesHeirs }: TargetTable): string {
   return heirs?.arePartitions === false && !reachesHeirs ? `ONLY ${sqlName}` : sqlName;
 }
 
-/** Whether an upsert leaves some columns as they are. */
+/** Whether the result of an upsert depends on some stored columns. */
 export function isPartial({ key, columns, deleteIf }: TargetTable, given: readonly string[]): boolean {
-  return key !== undefined && columns.some(({ name }) => !given.includes(name) && name !== deleteIf);
+  return (
+    key !== undefined &&
+    columns.some(
+      ({ name, combinedBy }) => combinedBy !== undefined || (!given.includes(name) && name !== deleteIf),
+    )
+  );
 }
 
 /** Returns the statement that deletes the keys for which `deleteIf` is true. */
@@ -302,12 +308,20 @@ function ageOf({ columns }: TargetTable, column: string, source: string): string
   return `${source}.${quotedIdentifier(column)}${isText ? ' COLLATE "C"' : ""}`;
 }
 
-export function assigned({ key, columns }: TargetTable, given: readonly string[]): TargetTable["columns"] {
+function assigned({ key, columns }: TargetTable, given: readonly string[]): TargetTable["columns"] {
   return columns.filter(({ name, isFixed }) => given.includes(name) && !key?.includes(name) && !isFixed);
+}
+
+/** Returns the assigned columns that lose their stored values. */
+export function overwritten(table: TargetTable, given: readonly string[]): TargetTable["columns"] {
+  return assigned(table, given).filter(({ combinedBy }) => combinedBy === undefined);
 }
 
 function assignments(table: TargetTable, given: readonly string[], source: string): string {
   return assigned(table, given)
-    .map(({ name }) => `${quotedIdentifier(name)} = ${source}.${quotedIdentifier(name)}`)
+    .map((column) => {
+      const name = quotedIdentifier(column.name);
+      return `${name} = ${nextValue(column, `present.${name}`, `${source}.${name}`)}`;
+    })
     .join(", ");
 }

@@ -1,5 +1,11 @@
 /** A sink's target table: creating it, describing it, and the statements that change it. */
-import { type MergeMode, maxDeletedDefault, mergeModeOf, type SkippedInput } from "@fanfold/job";
+import {
+  type CombineRule,
+  type MergeMode,
+  maxDeletedDefault,
+  mergeModeOf,
+  type SkippedInput,
+} from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedIdentifier, quotedName, quotedText } from "../server/quoting.js";
 import { codeOf } from "../server/server-errors.js";
@@ -15,6 +21,7 @@ import { typeCatalog } from "../server/type-catalog.js";
 import type { TableColumn } from "../values/column-texts.js";
 import { columnWarnings } from "../values/column-warnings.js";
 import { columnOf, type Table } from "../values/copied-rows.js";
+import { withRule } from "./combined-columns.js";
 import type { ReadMark } from "./read-mark.js";
 import { type Dependent, dependentsOf, type Heirs, heirsOf } from "./related-tables.js";
 import type { PostgresSinkOptions } from "./sink-options.js";
@@ -31,6 +38,8 @@ export interface TargetColumn extends TableColumn {
   readonly operatorSchema?: string | null;
   /** The column's quoted collation, unless it is that of its type. */
   readonly collation?: string | null;
+  /** Set if the option `combine` names the column. */
+  readonly combinedBy?: CombineRule;
 }
 
 export interface TargetTable extends Table {
@@ -121,7 +130,15 @@ export async function openTarget(client: Client, options: PostgresSinkOptions): 
   );
   const [key, merge] = [await keyOf(client, options), mergeOf(options)];
   if (deleteIf !== undefined) columns.push(flagColumn(deleteIf, { name, columns }));
-  for (const column of [...named, ...jsonText, ...(key ?? []), ...(merge?.within ?? []), ...(newer ?? [])])
+  const rules = new Map(Object.entries(options.combine ?? {}));
+  for (const column of [
+    named,
+    jsonText,
+    key ?? [],
+    merge?.within ?? [],
+    newer ?? [],
+    [...rules.keys()],
+  ].flat())
     columnOf({ ...facts, name, columns }, column);
   const inKey = newer?.find((column) => key!.includes(column));
   if (inKey !== undefined) throw new PostgresError(`newer has ${inKey}, which is part of the key`);
@@ -136,7 +153,9 @@ export async function openTarget(client: Client, options: PostgresSinkOptions): 
     ...facts,
     ...(await surroundingsOf(client, facts, options)),
     name,
-    columns,
+    columns: columns.map((column) =>
+      rules.has(column.name) ? withRule(column, rules.get(column.name)!, { name, key }) : column,
+    ),
     key,
     merge,
     keyCollations: key === undefined ? new Map() : await keyCollationsOf(client, facts.sqlName, key),
