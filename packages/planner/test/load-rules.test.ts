@@ -1,5 +1,7 @@
 import {
+  all,
   count,
+  countDistinct,
   definePipeline,
   delta,
   first,
@@ -8,6 +10,8 @@ import {
   last,
   max,
   maxBy,
+  mean,
+  min,
   newFiles,
   overGroup,
   rowNumber,
@@ -195,6 +199,168 @@ it.each<[string, Plan]>([
     ({ fresh, lookup }) => ({ out: lookup.joinOn(fresh, "id", "semi") }),
   ],
 ])("accepts %s", (_, plan) => {
+  expect(planned(plan).outputs).not.toEqual([]);
+});
+
+type Fresh = Parameters<Plan>[0];
+const totals = (rows: { write(to: never): unknown }, combine: object = { at: "sum" }, more: object = {}) => ({
+  out: rows.write(sink({ isKeyed: true, upsert: { combine, ...more } })),
+});
+const [needsSum, uncombinable, notSingle, usesParts, compares, notNew] = [
+  /computes "at" .* needs that column, with combine: { "at": "sum" }/,
+  /computes "at" .* cannot be combined/,
+  /only the results of a single groupBy/,
+  /uses results that cover only the new rows/,
+  /compares only the new rows/,
+  /rows that do not come from newFiles/,
+];
+const byId = ({ fresh }: Fresh, at: object) => fresh.groupBy("id", { at: at as never });
+
+it.each<[string, RegExp, Plan]>([
+  ["a count without its rule", needsSum, ({ fresh }) => totals(counts(fresh), { doc: "max" })],
+  ["a count with another rule", needsSum, ({ fresh }) => totals(counts(fresh), { at: "max" })],
+  [
+    "a count for a Delta table with another rule",
+    needsSum,
+    ({ fresh }) => ({ out: counts(fresh).write(upsert({ combine: { at: "min" } })) }),
+  ],
+  ["a minimum as a maximum", /"at": "min"/, (rows) => totals(byId(rows, min("at")), { at: "max" })],
+  ["a mean", uncombinable, (rows) => totals(byId(rows, mean("at")))],
+  ["a count of distinct values", uncombinable, (rows) => totals(byId(rows, countDistinct("doc")))],
+  ["a first value", uncombinable, (rows) => totals(byId(rows, first("at")), { doc: "max" })],
+  ["a sum of last values", uncombinable, (rows) => totals(byId(rows, last("at")))],
+  ["a count within an object", uncombinable, (rows) => totals(byId(rows, all({ n: count() })))],
+  ["a count under a new name", /"n": "sum"/, ({ fresh }) => totals(counts(fresh).rename({ at: "n" }))],
+  [
+    "results that a map swaps",
+    /"doc": "sum"/,
+    ({ fresh }) =>
+      totals(
+        fresh
+          .groupBy("id", { at: count(), doc: max("at") })
+          .map(({ id, at, doc }) => ({ id, doc: at, at: doc })),
+        { at: "sum", doc: "max" },
+      ),
+  ],
+  ["counts of counts", notSingle, ({ fresh }) => totals(counts(fresh).groupBy("at", { n: count() }))],
+  [
+    "a window's sum",
+    notSingle,
+    ({ fresh }) => totals(fresh.window({ by: "doc" }, { n: overGroup(count()) }), { n: "sum" }),
+  ],
+  ["a filter on a count", usesParts, ({ fresh }) => totals(counts(fresh).filter(({ at }) => at > 9))],
+  ["the top of a run's counts", usesParts, ({ fresh }) => totals(counts(fresh).orderBy("-at").limit(5))],
+  [
+    "a field that is computed from a count",
+    usesParts,
+    ({ fresh }) => totals(counts(fresh).withFields({ isBusy: ({ at }) => at > 9 })),
+  ],
+  [
+    "a map that computes from a count",
+    usesParts,
+    ({ fresh }) => totals(counts(fresh).map(({ id, at }) => ({ id, at: at * at }))),
+  ],
+  [
+    "a join on a count",
+    usesParts,
+    ({ fresh, lookup }) => totals(counts(fresh).joinOn(lookup.select("at", "doc"), "at")),
+  ],
+  [
+    "a count of distinct rows",
+    compares,
+    ({ fresh }) => totals(fresh.select("id", "doc").distinct().groupBy("id", { at: count() })),
+  ],
+  [
+    "a count of groups",
+    compares,
+    ({ fresh }) => totals(fresh.groupBy(["id", "doc"], {}).groupBy("id", { at: count() })),
+  ],
+  ["the newest row of each key", compares, ({ fresh }) => totals(fresh.distinctOn("id", { order: "-at" }))],
+  ["the counts of a lookup", notNew, ({ fresh, lookup }) => ({ fresh, ...totals(counts(lookup)) })],
+  ["a lookup in a union", notNew, ({ fresh, lookup }) => totals(counts(fresh.union(lookup) as never))],
+  [
+    "a recount of the groups that have new rows",
+    notNew,
+    ({ fresh, table }) => totals(table.joinOn(fresh, "id", "semi").groupBy("id", { at: count() })),
+  ],
+])("refuses to combine %s", (_, message, plan) => {
+  expect(() => planned(plan)).toThrow(
+    expect.objectContaining({ code: "JOB_INVALID", message: expect.stringMatching(message) }),
+  );
+});
+
+it.each<[string, Plan]>([
+  [
+    "counts in a Delta table",
+    ({ fresh }) => ({ out: counts(fresh).write(upsert({ combine: { at: "sum" } })) }),
+  ],
+  [
+    "each kind of result",
+    ({ fresh }) =>
+      totals(
+        fresh.groupBy("id", { a: sum("at"), b: min("at"), c: max((row: Row) => -row.at), doc: last("doc") }),
+        { a: "sum", b: "min", c: "max" },
+      ),
+  ],
+  ["a count of a field", (rows) => totals(byId(rows, count("doc")))],
+  [
+    "a count with a condition",
+    (rows) =>
+      totals(
+        byId(
+          rows,
+          count((row: Row) => row.at > 0),
+        ),
+      ),
+  ],
+  ["rows without an aggregate", ({ fresh }) => totals(fresh)],
+  ["computed keys", ({ fresh }) => totals(fresh.groupBy({ id: (row) => row.id % 9 }, { at: sum("id") }))],
+  ["a count under a new name", ({ fresh }) => totals(counts(fresh).rename({ at: "n" }), { n: "sum" })],
+  [
+    "a count that a map copies",
+    ({ fresh }) =>
+      totals(
+        counts(fresh).map((row) => ({ id: row.id, n: row.at })),
+        { n: "sum" },
+      ),
+  ],
+  [
+    "counts whose mean is dropped",
+    ({ fresh }) => totals(fresh.groupBy("id", { at: count(), m: mean("at") }).drop("m")),
+  ],
+  ["a filter before the count", ({ fresh }) => totals(counts(fresh.filter(({ at }) => at > 9) as never))],
+  ["a filter on a key", ({ fresh }) => totals(counts(fresh).filter(({ id }) => id > 9))],
+  [
+    "a field that is computed from a key",
+    ({ fresh }) => totals(counts(fresh).withFields({ doc: ({ id }) => `${id}` })),
+  ],
+  ["sorted counts", ({ fresh }) => totals(counts(fresh).orderBy("-at"))],
+  [
+    "checked counts",
+    ({ fresh }) => totals(counts(fresh).check("counts", { every: { "is positive": ({ at }) => at > 0 } })),
+  ],
+  [
+    "counts with a lookup",
+    ({ fresh, lookup }) => totals(counts(fresh).joinOn(lookup.select("id", "doc"), "id")),
+  ],
+  [
+    "counts of rows that a distinct lookup chooses",
+    ({ fresh, lookup }) =>
+      totals(fresh.joinOn(lookup.select("id").distinct(), "id").groupBy("id", { at: count() })),
+  ],
+  [
+    "the maximum of distinct rows",
+    ({ fresh }) => totals(fresh.distinct().groupBy("id", { at: max("at") }), { at: "max" }),
+  ],
+  [
+    "the maximum of a lookup",
+    ({ fresh, lookup }) => ({ fresh, ...totals(lookup.groupBy("id", { at: max("at") }), { at: "max" }) }),
+  ],
+  [
+    "the distinct counts of whole groups",
+    (rows) => totals(byId(rows, countDistinct("doc")), { at: "sum" }, { wholeGroups: true }),
+  ],
+])("combines %s", (_, plan) => {
   expect(planned(plan).outputs).not.toEqual([]);
 });
 

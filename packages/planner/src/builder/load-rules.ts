@@ -5,8 +5,6 @@
 import {
   type Aggregator,
   type AggregatorPart,
-  type CombineRule,
-  type CombineRules,
   extensionOf,
   isLoadedOnce,
   isMergeOutput,
@@ -17,6 +15,7 @@ import { nameOf, type Step, type StepOutput } from "../pipeline-steps.js";
 import type { Sources } from "../step-kind.js";
 import { isFilter } from "../steps/join-on.js";
 import { kindOf, sidesOf, usedBy } from "../steps/known-steps.js";
+import { addsUp, combineProblem } from "./combine-rules.js";
 import type { StepList } from "./step-list.js";
 import { mergeOptionsOf } from "./written-rows.js";
 
@@ -32,6 +31,8 @@ interface Lineage {
   readonly cut: ReadonlyMap<number, number>;
   /** The steps on the way that compute a result from several new rows. */
   readonly aggregates: ReadonlySet<number>;
+  /** The steps through which new rows have become these rows, including this one. */
+  readonly path: ReadonlySet<number>;
 }
 
 export function checkLoad(list: StepList, outputs: readonly StepOutput[]): void {
@@ -45,18 +46,19 @@ export function checkLoad(list: StepList, outputs: readonly StepOutput[]): void 
   // A limit only makes a sample if another output gets all rows.
   const taken = new Set(written.flatMap(({ of }) => [...lineages[of]!.whole]));
   for (const output of written) {
-    const [{ cut, aggregates, repeats }, merge] = [lineages[output.of]!, mergeOptionsOf(output)];
+    const [{ cut, aggregates, repeats, path }, merge] = [lineages[output.of]!, mergeOptionsOf(output)];
     for (const [source, id] of cut)
       if (!taken.has(source))
         refuse(
           id,
           `limit() drops rows of ${loader} that then count as loaded, so that no later run reads them. To bound a run, use maxFiles of newFiles(), maxMessages of kafka(), or the position of your source. For a top n, use topK() or distinctOn(), or take it from the loaded table`,
         );
-    if (merge?.combine !== undefined && merge.wholeGroups !== true)
-      for (const id of aggregates) {
-        const problem = combineProblem(steps[id]!, merge.combine, aggregates.size === 1);
-        if (problem !== undefined) refuse(id, `the step "${nameOf(steps[id]!)}" ${problem}`);
-      }
+    if (merge?.combine !== undefined && merge.wholeGroups !== true) {
+      const computing = new Set([...aggregates].filter((id) => !choosesRows(steps[id]!, [])));
+      const ordered = [...path].sort((one, other) => one - other);
+      const problem = combineProblem({ steps, path: ordered, aggregates: computing, combine: merge.combine });
+      if (problem !== undefined) refuse(...problem);
+    }
     // With `within`, the job has already stated that it has all rows of its groups.
     else if (merge !== undefined && merge.within === undefined && merge.wholeGroups !== true)
       for (const id of aggregates)
@@ -65,12 +67,13 @@ export function checkLoad(list: StepList, outputs: readonly StepOutput[]): void 
             id,
             `the step "${nameOf(steps[id]!)}" aggregates only the rows of ${loader} in one run, and its results would replace the stored ones in the output ${output.name}. To add them up, give the output combine, as in combine: { hits: "sum" }. Or load the rows into a table, and aggregate that in another job. If no group spans two runs, or the plan adds the stored results itself, give the output wholeGroups: true`,
           );
-    if (
-      repeats &&
-      (merge === undefined || merge.combine) &&
-      !output.isWrittenByCalls &&
-      !extensionOf(output.sink)?.replacesAll
-    )
+    // New rows may choose a row of another input in several runs.
+    if (addsUp(merge?.combine) && (path.size === 0 || [...path].some((id) => lineages[id]!.repeats)))
+      refuse(
+        output.of,
+        `the output ${output.name} has rows that do not come from ${loader}, so combine would add them again in a later run. Leave out combine to replace the stored results, or read their input with ${loader} too`,
+      );
+    if (repeats && merge === undefined && !output.isWrittenByCalls && !extensionOf(output.sink)?.replacesAll)
       refuse(
         output.of,
         `the output ${output.name} has rows that do not depend on ${loader}, so each run would add them again. Write them in a job of their own, merge them by key with upsert, or read their input with ${loader} too`,
@@ -87,7 +90,14 @@ function lineageOf(
   if (step.type === "input") {
     const isNew = isLoadedOnce(sources[step.source]!.reader);
     const whole = new Set(isNew ? [step.source] : []);
-    return { isAffected: isNew, repeats: !isNew, whole, cut: new Map(), aggregates: new Set() };
+    return {
+      isAffected: isNew,
+      repeats: !isNew,
+      whole,
+      cut: new Map(),
+      aggregates: new Set(),
+      path: new Set(isNew ? [id] : []),
+    };
   }
   const of = (ids: readonly number[]): readonly Lineage[] => ids.map((each) => lineages[each]!);
   // The other side of such a join, like the side values of a filter, only chooses rows.
@@ -114,7 +124,9 @@ function lineageOf(
     (kindOf(step).rows?.keepsOrder === true &&
       of(Object.values(sidesOf(step))).every((each) => !each.isAffected));
   const repeats = (!isAffected || passesRows) && (isAffected ? inputs : used).some((each) => each.repeats);
-  return { isAffected, repeats, whole, cut, aggregates };
+  const path = new Set(inputs.flatMap((each) => [...each.path]));
+  if (path.size > 0) path.add(id);
+  return { isAffected, repeats, whole, cut, aggregates, path };
 }
 
 type AnyAggregator = Aggregator<unknown, unknown>;
@@ -129,25 +141,6 @@ function aggregatorsOf(step: Step): readonly AnyAggregator[] | "own" | undefined
         ? [step.by]
         : kindOf(step).aggregators?.(step);
   return all?.length ? all : undefined;
-}
-
-const combiners: Readonly<Record<string, CombineRule>> = { count: "sum", sum: "sum", min: "min", max: "max" };
-
-/** Returns why the results of a step in several runs do not combine to its result over all rows, if they do not. */
-function combineProblem(step: Step, combine: CombineRules, isOnlyAggregate: boolean): string | undefined {
-  if (choosesRows(step, [])) return undefined;
-  if (step.type !== "groupBy" || !isOnlyAggregate)
-    return "aggregates only the new rows of one run, and combine can add up only the results of a single groupBy(). If no group spans two runs, give the output wholeGroups: true";
-  for (const [index, by] of step.aggregators.entries()) {
-    const [name, [part, ...others]] = [step.results[index]!, partsWithin(by)];
-    const needed = others.length === 0 ? combiners[part!.by.kind ?? ""] : undefined;
-    const isLatest = partsWithin(by).every((each) => each.by.kind === "last");
-    if (combine[name] === needed && (needed !== undefined || isLatest)) continue;
-    return needed === undefined
-      ? `computes "${name}" from the new rows of one run, which cannot be combined with the stored value. Store counts, sums, minima and maxima, and compute the rest when you read, as a mean from a sum and a count`
-      : `computes "${name}" from the new rows of one run, so its output needs that column, with combine: { ${JSON.stringify(name)}: "${needed}" }`;
-  }
-  return undefined;
 }
 
 /** Whether the results of an aggregating step are still single rows of its input. */
