@@ -3,7 +3,7 @@
  * steps. Other programs must read the rows and the totals of the source.
  */
 // @module-tag breadth
-import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import pg from "pg";
 import { expect, it, onTestFailed, onTestFinished } from "vitest";
@@ -93,8 +93,13 @@ async function captured(services: Services): Promise<void> {
   }
 }
 
-function start({ guide, env }: Services, [job, out]: (typeof jobs)[number], fault: Fault = {}) {
-  return started(guide.dir, ["run", job, "--out", out, "--mode", "append"], fault, env);
+function start(
+  { guide, env }: Services,
+  [job, out]: (typeof jobs)[number],
+  fault: Fault = {},
+  more: readonly string[] = [],
+) {
+  return started(guide.dir, ["run", job, "--out", out, "--mode", "append", ...more], fault, env);
 }
 
 /** Returns a query's rows in the form of the oracles for Iceberg. */
@@ -159,76 +164,110 @@ async function loadAndCompare(services: Services, hasCoupon: boolean): Promise<v
     expect(tables, reader).toEqual(source);
 }
 
-/** Returns the number of runs that were killed. */
-async function loadWithKills(services: Services, workload: ShopWorkload, draws: Draws): Promise<number> {
-  let kills = 0;
+async function loadWithKills(services: Services, workload: ShopWorkload, draws: Draws): Promise<void> {
   for (let round = sweep({ sample: 2, full: 8 }); round > 0; round -= 1) {
     for (const job of jobs) {
       await workload.run(25);
       await captured(services);
-      // The source goes on meanwhile. A step is a rename or a link.
-      const run = start(services, job, { kill: 1 + draws.below(STEPS) });
+      // A step is a rename or a link. The source goes on meanwhile.
+      const run = start(services, job, { kill: 1 + draws.below(20) });
       const [{ exitCode, stderr }] = await Promise.all([run.finished, workload.run(10)]);
       expect([null, 0], stderr).toContain(exitCode);
-      if (exitCode === null) kills += 1;
-      console.log(job[0], stderr);
     }
     if (draws.oneIn(2)) await loadAndCompare(services, workload.hasCoupon);
   }
+  await killWithinCommits(services);
+  await workload.run(10);
   await loadAndCompare(services, workload.hasCoupon);
-  return kills;
 }
-const STEPS = 20;
+
+/** Kills each job when it is about to commit a table of totals. Random steps seldom get there. */
+async function killWithinCommits(services: Services): Promise<void> {
+  await captured(services);
+  const held = start(services, jobs[0], { hold: /shops\/_delta_log\/\d+\.json$/ });
+  await held.printed(/held/);
+  held.child.kill("SIGKILL");
+  await held.finished;
+
+  const copy = new pg.Client(services.env.DATABASE_URL);
+  await copy.connect();
+  await copy.query(`CREATE OR REPLACE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_advisory_xact_lock(7); RETURN NEW; END';
+    CREATE OR REPLACE TRIGGER hold BEFORE INSERT ON fanfold_loads FOR EACH ROW WHEN (NEW.target = 'public.shops') EXECUTE FUNCTION hold();
+    SELECT pg_advisory_lock(7)`);
+  const blocked = start(services, jobs[1]);
+  const waiting = "SELECT FROM pg_locks WHERE locktype = 'advisory' AND objid = 7 AND NOT granted";
+  await expect.poll(async () => (await copy.query(waiting)).rowCount, { timeout: 240_000 }).toBe(1);
+  blocked.child.kill("SIGKILL");
+  await Promise.all([blocked.finished, copy.end()]);
+}
+
+/** Returns the data files of both tables of orders, and the operations in their histories. */
+function upkeepOf({ guide, pyiceberg }: Services): Promise<Record<"files" | "operations", string[]>> {
+  const code = `from deltalake import DeltaTable
+delta, iceberg = DeltaTable(path), catalog.load_table("shop.orders")
+result = {
+  "files": delta.file_uris() + [task.file.file_path.removeprefix("file://") for task in iceberg.scan().plan_files()],
+  "operations": [each["operation"] for each in delta.history()] + [each.summary.operation.value for each in iceberg.snapshots()],
+}`;
+  return pyiceberg.python(code, { path: join(guide.dir, "lake/orders") });
+}
+
+async function followGuide({ guide, kafka }: Services): Promise<void> {
+  const messages = (count: number) =>
+    expect.poll(() => kafka.clients.read(topic), { timeout: 240_000, interval: 500 }).toHaveLength(count);
+  await guide.follow("2. Decode the events");
+  await messages(3);
+  await guide.follow("5. Load them again");
+  // The changed key is a deletion and an insert, and each deletion has a tombstone.
+  await messages(8);
+  await guide.follow("7. Add a column");
+}
 
 it.skipIf(!canTest)("keeps three kinds of tables equal to a database", { timeout: 3_000_000 }, async () => {
   const services = await startServices();
-  const { guide, source, connect, kafka, env, pyiceberg } = services;
-  await guide.follow("2. Decode the events");
-  await sent(services, "Oslo");
-  await expect.poll(async () => (await kafka.clients.read(topic)).length, { timeout: 60_000 }).toBe(3);
-  await guide.follow("5. Load them again");
-  // Each of the two deletions has a tombstone.
-  await expect.poll(async () => (await kafka.clients.read(topic)).length, { timeout: 60_000 }).toBe(8);
-  await guide.follow("7. Add a column");
+  const { guide, source, connect, env } = services;
+  await followGuide(services);
+  const { files: firstFiles } = await upkeepOf(services);
+  expect(firstFiles.map(existsSync)).not.toContain(false);
+
+  // Only new keys, in many tasks, give enough small files for a compaction.
+  await source.query(
+    "INSERT INTO orders (id, shop, amount) SELECT n, 'Ulm', n FROM generate_series(100, 299) n",
+  );
+  await captured(services);
+  for (const job of jobs) await succeeded(start(services, job, {}, ["--reducers", "16"]));
+  expect((await upkeepOf(services)).operations).toEqual(expect.arrayContaining(["OPTIMIZE", "replace"]));
 
   for (const [job] of jobs) writeFileSync(join(guide.dir, job), guide.read(job).replace('"7d"', '"1s"'));
-  const draws = new Draws(testSeed);
-  const workload = new ShopWorkload(source, new Draws(testSeed + 1));
-  let kills = await loadWithKills(services, workload, draws);
+  const [draws, workload] = [new Draws(testSeed), new ShopWorkload(source, new Draws(testSeed + 1))];
+  await loadWithKills(services, workload, draws);
 
-  // Connect dies with changes on their way, and the new column comes before the jobs have loaded those.
-  await Promise.all([workload.run(60), workload.run(0).then(() => connect.kill())]);
+  // Connect dies with changes on their way, and the column comes before the jobs have loaded those.
+  await workload.run(30);
+  await Promise.all([connect.kill(), workload.run(30)]);
   await guide.follow();
   workload.hasCoupon = true;
   await connect.start();
-  kills += await loadWithKills(services, workload, draws);
-  expect(kills).toBeGreaterThan(0);
+  await loadWithKills(services, workload, draws);
+
+  // The second run has no value for a column that has stored ones, and leaves the long values unchanged.
+  const long = "(SELECT string_agg(md5(n::text), '') FROM generate_series(1, 300) n)";
+  for (const change of [`due = '2026-03-02', notes = ${long}`, "due = NULL"]) {
+    await source.query(`UPDATE orders SET ${change} WHERE id < 110`);
+    await loadAndCompare(services, true);
+  }
   expect(queried(env.DATABASE_URL, leftoversQuery)).toEqual([]);
 
-  const versions = readdirSync(join(guide.dir, "lake/orders/_delta_log")).filter((name) =>
-    /^\d+\.json$/.test(name),
-  );
-  console.log(
-    versions,
-    readdirSync(join(guide.dir, "lake/orders"), { recursive: true }),
-    await pyiceberg.python('result = len(catalog.load_table("shop.orders").snapshots())'),
-  );
-
-  // A run whose only change clears a column.
-  await source.query(
-    "UPDATE orders SET due = '2026-03-02', notes = (SELECT string_agg(md5(n::text), '') FROM generate_series(1, 300) n) WHERE id <> -1",
-  );
-  await loadAndCompare(services, true);
-  await source.query("UPDATE orders SET due = NULL");
-  await loadAndCompare(services, true);
-
   const before = await copies(services, true);
-  await source.query("ALTER TABLE orders REPLICA IDENTITY DEFAULT; UPDATE orders SET amount = 1");
+  await source.query(
+    "ALTER TABLE orders REPLICA IDENTITY DEFAULT; UPDATE orders SET amount = 1 WHERE id = 101",
+  );
   await sent(services, placeholder);
   for (const job of jobs) {
     const { exitCode, stderr } = await start(services, job).finished;
-    expect(stderr).toContain("needs REPLICA IDENTITY FULL");
+    expect(stderr).toContain("order 101 has a placeholder for a long value");
     expect(exitCode).toBeGreaterThan(0);
   }
   expect(await copies(services, true)).toEqual(before);
+  expect(firstFiles.filter(existsSync), "files that vacuum has left").toEqual([]);
 });

@@ -55,6 +55,7 @@ export function psql(
   return spawnSync(join(programs!, "psql"), [...options, "--dbname", connection, "--command", command], {
     env,
     encoding: "utf8",
+    maxBuffer: Number.POSITIVE_INFINITY,
   });
 }
 
