@@ -1,7 +1,11 @@
 /** The columns of `combine`, whose new values are added to the stored ones, or compared with them. */
 import type { CombineRule } from "@fanfold/job";
 import { PostgresError } from "../server/server-options.js";
-import type { TargetColumn, TargetTable } from "./target-table.js";
+
+type Column = Readonly<Record<"name" | "type" | "declared" | "underlying", string>> & {
+  readonly isFixed: boolean;
+  readonly combinedBy?: CombineRule;
+};
 
 const numberTypes = /^(?:smallint|integer|bigint|numeric|real|double precision|money)$/;
 const textTypes = /^(?:text|character|character varying)$/;
@@ -9,11 +13,11 @@ const textTypes = /^(?:text|character|character varying)$/;
 const otherOrderedTypes = /^(?:boolean|bytea|date|timestamp with(?:out)? time zone)$/;
 
 /** @throws `PostgresError` if the column cannot take the rule */
-export function withRule(
-  column: TargetColumn,
+export function withRule<C extends Column>(
+  column: C,
   rule: CombineRule,
-  { name: table, key }: Pick<TargetTable, "name" | "key">,
-): TargetColumn {
+  { name: table, key }: { readonly name: string; readonly key: readonly string[] | undefined },
+): C {
   const { name, type, declared, underlying, isFixed } = column;
   if (key!.includes(name)) throw new PostgresError(`combine has ${name}, which is part of the key`);
   if (isFixed)
@@ -30,13 +34,9 @@ export function withRule(
 }
 
 /** Returns the expression for a column's next value. Like SQL's aggregates, it ignores null. */
-export function nextValue({ combinedBy, type }: TargetColumn, stored: string, given: string): string {
+export function nextValue({ combinedBy, type }: Column, stored: string, given: string): string {
   if (combinedBy === undefined) return given;
   if (combinedBy === "sum") return `coalesce(${stored} + ${given}, ${stored}, ${given})`;
   // The job has compared its own texts by code point, so the result must not depend on which run has which.
   return `${combinedBy === "min" ? "least" : "greatest"}(${stored}, ${given}${textTypes.test(type) ? ' COLLATE "C"' : ""})`;
-}
-
-export function combines({ columns }: TargetTable): boolean {
-  return columns.some(({ combinedBy }) => combinedBy !== undefined);
 }

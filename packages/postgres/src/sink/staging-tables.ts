@@ -9,7 +9,6 @@ import type { Client } from "pg";
 import { quotedIdentifier, quotedText } from "../server/quoting.js";
 import { codeOf } from "../server/server-errors.js";
 import { PostgresError } from "../server/server-options.js";
-import { combines } from "./combined-columns.js";
 import { type Entry, type Ledger, stagingPrefix } from "./ledger.js";
 import { LoadMarks } from "./load-marks.js";
 import { emptying } from "./replacement.js";
@@ -291,7 +290,8 @@ export class StagingTables {
     if (table.keyCollations.size === 0 || table.newer !== undefined) return;
     const collision = await this.#keyProblem(name, table, collatedKeysOf(table));
     // An UPDATE would add only one of the rows.
-    if (collision !== undefined && combines(table)) throw new PostgresError(`${collision} by its collation`);
+    if (collision !== undefined && table.columns.some(({ combinedBy }) => combinedBy !== undefined))
+      throw new PostgresError(`${collision} by its collation`);
     // Only a warning, because a job may change the spelling of a key by deleting the old one.
     if (collision !== undefined)
       warnJob({
