@@ -137,42 +137,46 @@ describe.skipIf(!hasPostgres)("combine in PostgreSQL", () => {
   it.for([
     ["n int", 1],
     ["n int CHECK (n >= 0)", -1],
-  ] as const)("counts two jobs and another program that add to %s at once", async ([column, step]) => {
-    await server.query(`CREATE TABLE t (id int PRIMARY KEY, ${column}); INSERT INTO t VALUES (1, 100)`);
-    const other = new pg.Client(server.url);
-    await other.connect();
-    onTestFinished(() => other.end());
-    // Only the commit of a job writes its mark, so this holds it after its rows, and not in its trial.
-    await writing().runOn([{ id: 9, n: 0 }], { once: "first" });
-    await server.query(`CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_advisory_xact_lock_shared(7); RETURN NEW; END';
+  ] as const)(
+    "counts two jobs and another program that add to %s at once",
+    { tags: "breadth" },
+    async ([column, step]) => {
+      await server.query(`CREATE TABLE t (id int PRIMARY KEY, ${column}); INSERT INTO t VALUES (1, 100)`);
+      const other = new pg.Client(server.url);
+      await other.connect();
+      onTestFinished(() => other.end());
+      // Only the commit of a job writes its mark, so this holds it after its rows, and not in its trial.
+      await writing().runOn([{ id: 9, n: 0 }], { once: "first" });
+      await server.query(`CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_advisory_xact_lock_shared(7); RETURN NEW; END';
       CREATE TRIGGER hold BEFORE INSERT ON fanfold_loads FOR EACH ROW EXECUTE FUNCTION hold()`);
-    await other.query("SELECT pg_advisory_lock(7)");
-    const waiting = (count: number) =>
-      expect
-        .poll(() => rows("SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'"), {
-          timeout: 60_000,
-        })
-        .toEqual([`${count}`]);
-    const start = (once: string, n: number) => {
-      const project = writing();
-      project.put("rows.jsonl", [
-        { id: 2, n },
-        { id: 1, n: n * step },
-      ]);
-      return succeeded(
-        started(project.dir, ["run", "job.ts", "in", "--once", once], {}, { DATABASE_URL: server.url }),
+      await other.query("SELECT pg_advisory_lock(7)");
+      const waiting = (count: number) =>
+        expect
+          .poll(() => rows("SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'"), {
+            timeout: 60_000,
+          })
+          .toEqual([`${count}`]);
+      const start = (once: string, n: number) => {
+        const project = writing();
+        project.put("rows.jsonl", [
+          { id: 2, n },
+          { id: 1, n: n * step },
+        ]);
+        return succeeded(
+          started(project.dir, ["run", "job.ts", "in", "--once", once], {}, { DATABASE_URL: server.url }),
+        );
+      };
+      const first = start("a", 1);
+      await waiting(1);
+      const second = start("b", 10);
+      await waiting(2);
+      const third = server.query(
+        "BEGIN ISOLATION LEVEL READ COMMITTED; UPDATE t SET n = n + 1000 WHERE id = 1; COMMIT",
       );
-    };
-    const first = start("a", 1);
-    await waiting(1);
-    const second = start("b", 10);
-    await waiting(2);
-    const third = server.query(
-      "BEGIN ISOLATION LEVEL READ COMMITTED; UPDATE t SET n = n + 1000 WHERE id = 1; COMMIT",
-    );
-    await waiting(3);
-    await other.query("SELECT pg_advisory_unlock(7)");
-    await Promise.all([first, second, third]);
-    expect(rows()).toEqual([`1|${1100 + 11 * step}`, "2|11", "9|0"]);
-  });
+      await waiting(3);
+      await other.query("SELECT pg_advisory_unlock(7)");
+      await Promise.all([first, second, third]);
+      expect(rows()).toEqual([`1|${1100 + 11 * step}`, "2|11", "9|0"]);
+    },
+  );
 });
