@@ -35,3 +35,12 @@ it.skipIf(!hasFastavro)(
     expect(await declared.toArray({ failOnWarnings: true })).toEqual([{ id: 1n }, { id: 2n, note: "a" }]);
   },
 );
+
+it.skipIf(!hasFastavro)("copies a map as a map, and not as a struct of its keys", async () => {
+  const { dir } = new Project();
+  const [path, copy] = [join(dir, "a.avro"), join(dir, "a.parquet")];
+  const schema = recordSchema("Order", { counts: { type: "map", values: "int" } });
+  await write({ path, schema, records: '[{"counts": {"a": 1}}, {"counts": {"b": 2}}]' });
+  await from(path).save(copy);
+  expect(await from(copy).toArray()).toStrictEqual([{ counts: { a: 1 } }, { counts: { b: 2 } }]);
+});

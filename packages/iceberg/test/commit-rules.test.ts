@@ -36,7 +36,7 @@ class Shop extends LocalTable {
     force?: boolean;
   } = {}): TableTarget {
     const destination = { out: "out", mode: "append", force: false, ...options } as Destination;
-    const layout = new TableTarget(output, destination).layoutIn(this.table);
+    const layout = new TableTarget(output, destination).planFor(this.table).layout;
     const tables = [
       {
         root: layout.dataFolder,
@@ -209,7 +209,8 @@ it("a job's partitionBy must be that of the table", () => {
   shop.metadata = { ...shop.metadata, "partition-specs": [{ "spec-id": 0, fields }] };
   const layoutWith = (partitionBy: string[]) => () => {
     const writer = { ...output.writer, table: { ...output.writer.table, partitionBy } };
-    return new TableTarget({ writer } as OutputTable, { out: "out" } as Destination).layoutIn(shop.table);
+    return new TableTarget({ writer } as OutputTable, { out: "out" } as Destination).planFor(shop.table)
+      .layout;
   };
   expect(layoutWith(["id"])).not.toThrow();
   expect(layoutWith([])).toThrow("is partitioned by id, but");

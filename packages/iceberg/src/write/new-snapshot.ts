@@ -56,7 +56,7 @@ export class NewSnapshot {
       replacement,
       notes,
     }: { readonly replacement: Replacement | undefined; readonly notes: Readonly<Record<string, string>> },
-  ): Promise<{ readonly snapshot: Pick<Snapshot, "snapshot-id">; readonly removed: readonly DataFile[] }> {
+  ): Promise<{ readonly snapshot: Snapshot; readonly removed: readonly DataFile[] }> {
     const { metadata, current } = table;
     const version = metadata["format-version"];
     const sequence = version === 1 ? 0 : (metadata["last-sequence-number"] ?? 0) + 1;
@@ -101,7 +101,7 @@ export class NewSnapshot {
     );
     const snapshot = {
       "snapshot-id": this.id,
-      "parent-snapshot-id": current?.["snapshot-id"],
+      ...(current && { "parent-snapshot-id": current["snapshot-id"] }),
       ...(version > 1 && { "sequence-number": sequence }),
       // A catalog refuses a time that is well before its last change.
       "timestamp-ms": Math.max(Date.now(), metadata["last-updated-ms"]),
@@ -261,11 +261,7 @@ export class NewSnapshot {
 }
 
 /** Returns the request that makes a snapshot the current one, unless the table has changed. @param before goes first */
-export function commitOf(
-  { metadata, current }: Table,
-  snapshot: Pick<Snapshot, "snapshot-id">,
-  before?: Commit,
-): Commit {
+export function commitOf({ metadata, current }: Table, snapshot: Snapshot, before?: Commit): Commit {
   const uuid = metadata["table-uuid"];
   return {
     requirements: [
