@@ -38,6 +38,25 @@ import { headlineTable, targetsTable } from "./targets-table.js";
 import { tpch } from "./tpch.js";
 import { type Work, type WorkName, works } from "./works.js";
 
+/** The benchmarks that return their tables as a text. */
+const tabled = {
+  incremental: measureIncremental,
+  delta: measureDelta,
+  algorithms: measureAlgorithms,
+  everyday: measureEveryday,
+  remote: measureRemote,
+  slots: measureSlots,
+  iceberg: measureIceberg,
+  kafka: measureKafka,
+  changes: measureChanges,
+  loading: measureLoading,
+  "small-loads": measureSmallLoads,
+  instants: measureInstants,
+  savings: measureSavings,
+} as const;
+
+const isTabled = (verb: string): verb is keyof typeof tabled => Object.hasOwn(tabled, verb);
+
 const workNames: readonly WorkName[] = [
   "words",
   "sort",
@@ -57,25 +76,6 @@ try {
   console.error(error instanceof Error ? error.message : error);
   process.exitCode = 2;
 }
-
-/** The benchmarks that return their tables as a text. */
-const tabled = {
-  incremental: measureIncremental,
-  delta: measureDelta,
-  algorithms: measureAlgorithms,
-  everyday: measureEveryday,
-  remote: measureRemote,
-  slots: measureSlots,
-  iceberg: measureIceberg,
-  kafka: measureKafka,
-  changes: measureChanges,
-  loading: measureLoading,
-  "small-loads": measureSmallLoads,
-  instants: measureInstants,
-  savings: measureSavings,
-} as const;
-
-const isTabled = (verb: string): verb is keyof typeof tabled => Object.hasOwn(tabled, verb);
 
 async function bench(options: BenchOptions): Promise<number> {
   if (isTabled(options.verb)) return printed(await tabled[options.verb](options, progress));
