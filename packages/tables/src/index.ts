@@ -63,9 +63,6 @@ export {
 } from "./kinds/table-code.js";
 export { descriptionIn, formsIn, withTableForms, writerIn } from "./kinds/table-forms.js";
 export { provideInputFiles, taskPorts } from "./kinds/task-ports.js";
-export { type CompactedTable, compact } from "./merge/compaction.js";
-export { changesNoRow, mergeOf, mergePortOf, tableRowChecks } from "./merge/merge-port.js";
-export type { TableMerge } from "./merge/table-merge.js";
 export {
   clockSlackMs,
   cutoffBefore,
@@ -74,6 +71,9 @@ export {
   warnIfShort,
   weekMs,
 } from "./kinds/vacuum-rules.js";
+export { type CompactedTable, compact } from "./merge/compaction.js";
+export { changesNoRow, mergeOf, mergePortOf, tableRowChecks } from "./merge/merge-port.js";
+export type { TableMerge } from "./merge/table-merge.js";
 export {
   type Destination,
   tableRoot,

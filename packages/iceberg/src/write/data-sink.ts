@@ -16,7 +16,10 @@ import type { TableLayout } from "./table-layout.js";
 const numberField = "_partition";
 
 export function writerOf({ fields, forms, compression }: TableLayout): WriterSpec {
-  return withStoredForms<WriterSpec>({ kind: "parquet", fields, ...(compression && { compression }), table: { kind: "iceberg" } }, forms);
+  return withStoredForms<WriterSpec>(
+    { kind: "parquet", fields, ...(compression && { compression }), table: { kind: "iceberg" } },
+    forms,
+  );
 }
 
 export class DataSink implements RecordSink {
