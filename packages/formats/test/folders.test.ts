@@ -171,7 +171,7 @@ describe("a table in folders", () => {
     const path = fileOf(folder, "alone.csv", "x\n1\n");
     await expect(rowsIn(inFolders(["a"], csv()), path)).rejects.toThrow("no folder is named a=…");
     expect(() => inFolders(["a"], textLines() as never)).toThrow(
-      "must be csv(), jsonLines(), parquet(), arrow() or xlsx()",
+      "must be csv(), jsonLines(), parquet(), arrow(), avro() or xlsx()",
     );
     expect(() => inFolders(["a"], csv(), { only: { b: [1] } as never })).toThrow('the "only" option has "b"');
     expect(() => inFolders(["_a"], csv())).toThrow("whose names must not begin with");
