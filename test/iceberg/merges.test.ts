@@ -70,7 +70,28 @@ catalog.create_table(name, Schema(*[NestedField(n + 1, each, kind, required=n ==
     await from([{ id: 2, note: "updated" }]).save(
       iceberg({ table, fields: { id: "number", note: "string" }, update: "id" }),
     );
-    expect(await rows()).toEqual(canonicalRows([changed, { ...stored[1], note: "updated" }, stored[2]]));
+    // The fields of a struct may be declared in any order, and a number is rounded to a float.
+    const [moved, point] = [
+      { id: 3, ratio: 0.1, point: { tags: ["b"], x: 2 } },
+      struct({ tags: list("string"), x: "number" }),
+    ];
+    await from([moved]).save(
+      iceberg({ table, fields: { point, ratio: "number", id: "number" }, update: "id" }),
+    );
+    const added = { ...stored[2]!, ...moved, id: 4, key: keyOf(4) };
+    await from([added]).save(
+      iceberg({ table, fields: { ...all, point, ratio: "number" }, upsert: "id" }),
+      append,
+    );
+    const ratio = Math.fround(0.1);
+    expect(await rows()).toEqual(
+      canonicalRows([
+        changed,
+        { ...stored[1], note: "updated" },
+        { ...stored[2], ...moved, ratio },
+        { ...added, ratio },
+      ]),
+    );
   });
 
   it("is not merged into by a job that would erase a column, or that finds no table to update", async () => {

@@ -124,6 +124,14 @@ result = [changed.metadata.current_schema_id, max(changed.schemas())]`);
     expect(await ids()).toEqual([4]);
   });
 
+  it("takes an upsert that moves a row to another partition", async () => {
+    await save(rowsAt("2026-03-01", "a", 1, 2));
+    await from(rowsAt("2026-03-02", "b", 2, 3)).save(iceberg({ table, fields, upsert: "id" }), {
+      mode: "append",
+    });
+    expect([await ids("shop = 'a'"), await ids("shop = 'b'")]).toEqual([[1], [2, 3]]);
+  });
+
   it("gives every nested field its id", async () => {
     const nested = {
       id: "int32",
