@@ -164,7 +164,7 @@ describe("the documentation's samples", () => {
   it("are found", () => {
     expect(samples.filter((sample) => sample.kind === "job").length).toBeGreaterThanOrEqual(5);
     expect(samples.filter((sample) => sample.kind === "program")).toHaveLength(3);
-    expect(samples.filter(({ kind, page }) => kind === "check" && page !== docstrings)).toHaveLength(18);
+    expect(samples.filter(({ kind, page }) => kind === "check" && page !== docstrings)).toHaveLength(19);
     expect(guidePrograms.length).toBeGreaterThanOrEqual(7);
     expect(docstringChecks.length).toBeGreaterThanOrEqual(80);
   });

@@ -310,6 +310,10 @@ describe.each([
         all: all.total("all", sum("amount")),
       }),
     (all) => all.select("id", "amount").union(all.select("id", "tip")),
+    (all) =>
+      all.mapAsync("share", async (row: Any, { side }: Any) => row.amount / side.all, {
+        side: { all: all.total("all", sum("amount")) },
+      }),
     (all) => all.orderBy(["code", "day", "town"]),
     (all) => all.groupBy("size", { all: sum("amount") }),
   ])("nothing is found in %s", async (plan) => {

@@ -172,7 +172,8 @@ class Search {
       (step.type === "filter" || code.effectsOf(f, "all").acts === "cannot")
     )
       this.#warn(id, "ARGUMENT_MISREAD", "has a function with a block in braces, but without return.");
-    const sides = "side" in step ? Object.keys(Object(step.side)) : [];
+    // The second argument of an async step is its context.
+    const sides = "side" in step && step.type !== "mapAsync" ? Object.keys(Object(step.side)) : [];
     for (const name of sides.length === 0
       ? []
       : sidesReadBy(f).filter((each) => !sides.includes(each) && !isBuiltIn(each)))
