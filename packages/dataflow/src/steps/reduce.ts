@@ -1,6 +1,8 @@
-import type { Aggregator } from "@fanfold/job";
+import { type Aggregator, partsOf } from "@fanfold/job";
 import { type Elsewhere, elsewhereOf, type StepOf } from "@fanfold/planner";
+import { PartialGroups } from "../aggregate/partial-groups.js";
 import { KeyCheck } from "../checks/key-check.js";
+import { addCode } from "../codegen/grouping-code.js";
 import {
   type OperatorKind,
   type Place,
@@ -44,7 +46,22 @@ export const reduce: OperatorKind<StepOf<"reduce">> = {
 
 export const total: OperatorKind<StepOf<"total">> = {
   shuffle: (step, at) => shuffleOfAggregator(step, step.by, at),
-  write: (_step, emit) => withoutKey(emit),
+  write({ by }, emit, at, exchange) {
+    const groups = at.task.direct[at.stage.exchanges.indexOf(exchange)];
+    if (!(groups instanceof PartialGroups)) return withoutKey(emit);
+    return {
+      ...withoutKey(emit),
+      generate(row, code) {
+        // Without columns, a row may be any value.
+        if (row.cells === undefined) return code.line(`${code.bind(emit)}(null, ${row.code});`);
+        addCode(
+          groups,
+          { row, parts: partsOf(by), cells: [], key: "null", hasMissingKeys: false, isProjected: false },
+          code,
+        );
+      },
+    };
+  },
   read: ({ by }, { push }) => onlyResult(by, push),
 };
 

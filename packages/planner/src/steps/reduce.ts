@@ -98,6 +98,8 @@ export const reduce: StepKind<ReduceStep> = {
 export const total: StepKind<TotalStep> = {
   ...aggregation,
   ...givesValue,
+  // With one key, a state in the loop over the rows is cheaper than a kernel's table.
+  canMerge: ({ by }) => by.merge !== undefined && by.kind !== "first",
   needs: ({ of }, { id }) => ({ type: "shuffle", sides: [inOneTask(of, id)], tasks: "one" }),
   operands: ({ of, by }, { steps }) => ({ ordered: orderedBy(by, of, steps) }),
 };
