@@ -6,8 +6,11 @@ import { constants, crc32, deflateRawSync, gzipSync, zstdCompressSync } from "no
 import type { CompressionOption } from "@fanfold/job";
 import type { Compress, Outlet } from "@fanfold/stores";
 
+/** The default of 6 takes three times as long, for files that are less than a tenth smaller. */
+const level = 2;
+
 export function compressorOf(compression: "gzip" | "zstd"): Compress {
-  return (bytes) => (compression === "gzip" ? gzipSync(bytes) : zstdCompressSync(bytes));
+  return (bytes) => (compression === "gzip" ? gzipSync(bytes, { level }) : zstdCompressSync(bytes));
 }
 
 /**
@@ -17,7 +20,10 @@ export function compressorOf(compression: "gzip" | "zstd"): Compress {
 function oneGzipMember(): Compress {
   let [isFirst, crc, length] = [true, 0, 0];
   const compress = (bytes: Uint8Array): Uint8Array => {
-    const piece = (isFirst ? gzipSync : deflateRawSync)(bytes, { finishFlush: constants.Z_SYNC_FLUSH });
+    const piece = (isFirst ? gzipSync : deflateRawSync)(bytes, {
+      level,
+      finishFlush: constants.Z_SYNC_FLUSH,
+    });
     [isFirst, crc, length] = [false, crc32(bytes, crc), length + bytes.length];
     return piece;
   };
