@@ -193,8 +193,10 @@ export {
   type SourceSpec,
   type SplitsContext,
   sourceColumns,
+  sourceScans,
   type TextDecoding,
   type TextEncoding,
+  takesScan,
   type Writer,
   type WriterSpec,
   type XlsxSpec,
@@ -412,6 +414,7 @@ export {
   conditionsText,
   conditionTypes,
   type FieldCondition,
+  type ScanContext,
   type ScanRequest,
   unparsedField,
 } from "./scan-request.js";

@@ -17,6 +17,13 @@ export interface ScanRequest {
   readonly isLimited?: boolean | undefined;
 }
 
+/**
+ * The part of a source's context that says what its stage needs. If the source declares no fields, the conditions may be on any
+ * name, and their constants of any type. They are in the order of evaluation, so a condition holds only if no earlier one can throw,
+ * as the comparison of a JSON object can. A null may meet them: `null < 1` is true.
+ */
+export type ScanContext = Pick<ScanRequest, "columns" | "where">;
+
 /** Holds the text of a row's line. If the data itself has a field of this name, it holds a list of the whole row. */
 export const unparsedField = "(unparsed line)";
 

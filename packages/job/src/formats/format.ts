@@ -217,6 +217,13 @@ export function loggedReader(reader: InputSpec): InputSpec {
  */
 export const sourceColumns: unique symbol = Symbol.for("fanfold.columns");
 
+/** Marks the function `read` of a built-in source that takes a `ScanContext`. Like `sourceColumns`, it is not inherited. */
+export const sourceScans: unique symbol = Symbol.for("fanfold.scans");
+
+export function takesScan({ read }: SourceSpec): boolean {
+  return read !== undefined && sourceScans in read;
+}
+
 /** Returns the columns that an input declares, or that were guessed for it. */
 export function declaredColumnsOf(input: InputSpec): readonly ColumnSpec[] {
   if (input.kind === "source")

@@ -1,5 +1,5 @@
-import type { FieldPath } from "@fanfold/job";
-import { readerFacts } from "@fanfold/job";
+import type { FieldPath, InputSpec } from "@fanfold/job";
+import { declaredColumnsOf, readerFacts, takesScan } from "@fanfold/job";
 import type { Decisions, JoinFields } from "../decisions.js";
 import type { Step } from "../pipeline-steps.js";
 import { isInInputOrder, shufflesRows } from "../row-order.js";
@@ -30,7 +30,7 @@ export const pruneFields: Rule = {
       const { reader } = graph.pipeline.sources[step.source]!;
       const own = [...new Set(used.map(([field]) => field!))].sort();
       const isFewer = step.mayHaveLateFields || own.length < (step.schema?.size ?? Number.POSITIVE_INFINITY);
-      if (reader.kind === "source" || !readerFacts[reader.kind].hasColumns || !canList(own)) continue;
+      if (!canPrune(reader, graph) || !canList(own)) continue;
       const takesPaths =
         (reader.kind === "parquet" && reader.guessed !== undefined) ||
         ((reader.kind === "jsonLines" || reader.kind === "parquet") && reader.fields === undefined);
@@ -41,6 +41,12 @@ export const pruneFields: Rule = {
     return { reads, paths, joins };
   },
 };
+
+/** A source checks all fields that it declares, and a bad record of it is saved as the row that it gave. */
+function canPrune(reader: InputSpec, { skipsRecords }: StepGraph): boolean {
+  if (reader.kind !== "source") return readerFacts[reader.kind].hasColumns;
+  return takesScan(reader) && declaredColumnsOf(reader).length === 0 && !skipsRecords;
+}
 
 export interface Uses {
   /** The paths that are used of each input, unless its rows are needed whole. */

@@ -1,4 +1,11 @@
-import { type ColumnSpec, type FieldCondition, type InputSpec, isSwitchedOff } from "@fanfold/job";
+import {
+  type ColumnSpec,
+  declaredColumnsOf,
+  type FieldCondition,
+  type InputSpec,
+  isSwitchedOff,
+  takesScan,
+} from "@fanfold/job";
 import { noDecisions } from "../decisions.js";
 import type { PipelineSteps } from "../pipeline-steps.js";
 import { conditionsOf } from "../source/filter-conditions.js";
@@ -15,7 +22,7 @@ const conditionsMax = 32;
  */
 export const skipData: Rule = {
   name: "skip-data",
-  apply(graph) {
+  apply(graph, { stored }) {
     const where = new Map<number, readonly FieldCondition[]>();
     const inputs = graph.needed.flatMap((id) => {
       const step = graph.steps[id]!;
@@ -23,6 +30,8 @@ export const skipData: Rule = {
     });
     for (const { id, source } of isSwitchedOff("analysis") ? [] : inputs) {
       if (inputs.some((other) => other.source === source && other.withPath)) continue;
+      // A resumed job keeps stored rows, even if the filter after them has changed.
+      if (stored.has(id)) continue;
       const conditions = conditionsAfter(id, graph, graph.pipeline.sources[source]!.reader);
       if (conditions.length > 0) where.set(id, conditions.slice(0, conditionsMax));
     }
@@ -51,7 +60,13 @@ export function conditionsOnFiles(
 }
 
 function conditionsAfter(input: number, graph: StepGraph, reader: InputSpec): readonly FieldCondition[] {
-  if (reader.kind === "source" || reader.kind === "splitFields") return [];
+  if (reader.kind === "source") {
+    const declared = declaredColumnsOf(reader);
+    return takesScan(reader)
+      ? conditionsOfFilters(input, graph, declared.length > 0 ? declared : undefined)
+      : [];
+  }
+  if (reader.kind === "splitFields") return [];
   const folders = reader.folders?.names ?? [];
   if (reader.kind !== "parquet" && folders.length === 0) return [];
   const declared: readonly ColumnSpec[] = ("fields" in reader && reader.fields) || [];
@@ -59,6 +74,17 @@ function conditionsAfter(input: number, graph: StepGraph, reader: InputSpec): re
     ...declared,
     ...folders.map((name) => ({ name, type: "string" as const, isOptional: true })),
   ];
+  // Only Parquet files have statistics.
+  return conditionsOfFilters(input, graph, fields).filter(
+    ({ field }) => reader.kind === "parquet" || folders.includes(field),
+  );
+}
+
+function conditionsOfFilters(
+  input: number,
+  graph: StepGraph,
+  fields: readonly ColumnSpec[] | undefined,
+): readonly FieldCondition[] {
   const all: FieldCondition[] = [];
   for (let id = graph.onlyReaderOf(input); id !== undefined; id = graph.onlyReaderOf(id)) {
     const step = graph.steps[id]!;
@@ -70,6 +96,5 @@ function conditionsAfter(input: number, graph: StepGraph, reader: InputSpec): re
     all.push(...where);
     if (!isInert) break;
   }
-  // Only Parquet files have statistics.
-  return all.filter(({ field }) => reader.kind === "parquet" || folders.includes(field));
+  return all;
 }

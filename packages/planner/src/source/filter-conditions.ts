@@ -45,14 +45,18 @@ const valueCharsMax = 200;
  * that fails `b` never reaches `c`. So `b` is such a condition if `a` and `b` can neither throw nor have side
  * effects, whatever `c` does.
  *
- * @param fields the input's fields that have a known type
+ * @param fields the input's fields that have a known type; `undefined` if only its source knows the types. That source must
+ *   then check that the conditions cannot throw: see `ScanContext`.
  */
-export function conditionsOf(filter: ResolvedFunction, fields: readonly ColumnSpec[]): FilterConditions {
+export function conditionsOf(
+  filter: ResolvedFunction,
+  fields: readonly ColumnSpec[] | undefined,
+): FilterConditions {
   const result = resultOf(filter.tree);
   if (result === undefined) return { where: [], isInert: false };
   const terms = new Terms(filter, fields);
   const all = conjunctsOf(result);
-  const end = all.findIndex((term) => !terms.isInert(term));
+  const end = all.findIndex((term) => !terms.isInert(term) && terms.conditionOf(term) === undefined);
   return {
     where: all.slice(0, end < 0 ? undefined : end).flatMap((term) => terms.conditionOf(term) ?? []),
     isInert: end < 0,
@@ -81,9 +85,9 @@ function conjunctsOf(node: AnyNode): readonly AnyNode[] {
 
 class Terms {
   readonly #filter: ResolvedFunction;
-  readonly #fields: readonly ColumnSpec[];
+  readonly #fields: readonly ColumnSpec[] | undefined;
 
-  constructor(filter: ResolvedFunction, fields: readonly ColumnSpec[]) {
+  constructor(filter: ResolvedFunction, fields: readonly ColumnSpec[] | undefined) {
     this.#filter = filter;
     this.#fields = fields;
   }
@@ -95,9 +99,9 @@ class Terms {
       node.type === "LogicalExpression" ||
       (node.type === "BinaryExpression" && /^(?:[=!]==?|[<>]=?)$/.test(node.operator))
     )
-      return this.isInert(node.left) && this.isInert(node.right);
+      return this.isInert(node.left) && this.isInert(node.right) && !this.#coercesUntyped(node);
     if (node.type === "Literal" || (node.type === "Identifier" && node.name === "undefined")) return true;
-    if (this.#fieldOf(node) !== undefined) return true;
+    if ((this.#fieldOf(node) ?? this.#untyped(node)) !== undefined) return true;
     const value = this.#filter.evaluate(node);
     return isDateObject(value) || ["string", "number", "bigint", "boolean"].includes(typeof value);
   }
@@ -112,13 +116,13 @@ class Terms {
   #plainCondition(node: AnyNode): FieldCondition | undefined {
     if (node.type !== "BinaryExpression") return undefined;
     const sides = [node.left, node.right];
-    const at = sides.findIndex((side) => this.#fieldOf(side) !== undefined);
+    const at = sides.findIndex((side) => (this.#fieldOf(side) ?? this.#untyped(side)) !== undefined);
     const is = meanings[node.operator]?.[at];
     if (is === undefined) return undefined;
-    const [field, given] = [this.#fieldOf(sides[at]!)!, this.#filter.evaluate(sides[1 - at]!)];
-    const type = typeOf(field, given);
+    const [field, given] = [this.#fieldOf(sides[at]!), this.#filter.evaluate(sides[1 - at]!)];
+    const type = field === undefined ? typeOfConstant(given) : typeOf(field, given);
     const value = String(isDateObject(given) ? given.getTime() : given);
-    return type && { field: field.name, is, type, value };
+    return type && { field: field?.name ?? this.#untyped(sides[at]!)!, is, type, value };
   }
 
   /** Understands `row.day.equals(x)`, and a comparison of `compare(row.at, x)` with 0. */
@@ -158,10 +162,28 @@ class Terms {
     return constant && { name, field, position, constant };
   }
 
+  /** Returns the name of the field that an expression reads, if the types of the fields are unknown. */
+  #untyped(node: AnyNode): string | undefined {
+    return this.#fields === undefined ? sourceOf(node, this.#filter.tree.params[0]) : undefined;
+  }
+
+  /** Whether an operator may convert a field of unknown type to a primitive value, which throws for some objects. */
+  #coercesUntyped(node: AnyNode): boolean {
+    if (node.type !== "BinaryExpression" || node.operator.length === 3) return false;
+    const sides = [node.left, node.right];
+    const isNull = (side: AnyNode): boolean => side.type === "Literal" && side.raw === "null";
+    if (/^[=!]=$/.test(node.operator) && sides.some(isNull)) return false;
+    const mayBeField = (side: AnyNode): boolean =>
+      side.type === "LogicalExpression"
+        ? [side.left, side.right].some(mayBeField)
+        : this.#untyped(side) !== undefined;
+    return sides.some(mayBeField);
+  }
+
   /** Returns the field that an expression reads, unless it is a list. */
   #named(node: AnyNode): ColumnSpec | undefined {
     const name = sourceOf(node, this.#filter.tree.params[0]);
-    const field = this.#fields.find((each) => each.name === name);
+    const field = this.#fields?.find((each) => each.name === name);
     return field?.elements === undefined ? field : undefined;
   }
 
@@ -206,11 +228,17 @@ function temporalCondition({ field, constant }: TemporalCall, given: Comparison)
  */
 function typeOf({ type }: ColumnSpec, value: unknown): FieldCondition["type"] | undefined {
   if (isDateType(type)) return isDateObject(value) || typeof value === "number" ? "time" : undefined;
-  if (type === "boolean") return typeof value === "boolean" ? type : undefined;
+  const given = typeOfConstant(value);
+  if (type === "boolean" || type === "string") return given === type ? type : undefined;
+  if (!["number", "int32", "float32", "bigint"].includes(type) && !isExactTime(type)) return undefined;
+  return given === "number" || given === "bigint" ? given : undefined;
+}
+
+function typeOfConstant(value: unknown): FieldCondition["type"] | undefined {
+  if (isDateObject(value)) return "time";
   // Files order strings by UTF-8, and JavaScript by UTF-16. The two orders agree on every comparison with a
   // string whose characters are all below the surrogate range.
-  if (type === "string")
-    return typeof value === "string" && !/[\ud800-\uffff]/.test(value) ? type : undefined;
-  if (!["number", "int32", "float32", "bigint"].includes(type) && !isExactTime(type)) return undefined;
-  return typeof value === "number" ? "number" : typeof value === "bigint" ? "bigint" : undefined;
+  if (typeof value === "string") return /[\ud800-\uffff]/.test(value) ? undefined : "string";
+  const type = typeof value;
+  return type === "number" || type === "bigint" || type === "boolean" ? type : undefined;
 }

@@ -10,10 +10,12 @@ import {
   type NestedColumns,
   type OptionNames,
   type PipelinedContext,
+  type ScanContext,
   type Source,
   type SourceContext,
   shownOption,
   sourceColumns,
+  sourceScans,
   warnJob,
   withCode,
   withPrefix,
@@ -29,9 +31,11 @@ import { typeCatalog } from "../server/type-catalog.js";
 import { type ColumnParser, columnParser, declaredParser } from "../values/column-values.js";
 import { columnWarnings } from "../values/column-warnings.js";
 import { decodedColumn, linesOf } from "../values/copy-text.js";
+import type { ScannedColumn } from "./column-conditions.js";
 import { PagedRead, pagedTableOf } from "./paged-read.js";
 import { beginReading, type Reading, readings, selectedOf } from "./reading.js";
 import { hiddenRowsWarning, unstableRowsWarning } from "./relation-warnings.js";
+import { scanOf } from "./scan.js";
 import { conditionOf, type PostgresSplit, planPostgresSplits, relationText } from "./splits.js";
 
 export interface PostgresOptions extends ServerOptions {
@@ -101,6 +105,7 @@ export function postgres(options: PostgresOptions & { readonly fields?: NestedCo
   });
   readings.set(source.reader.read!, reading);
   Object.defineProperty(source.reader.read, sourceColumns, { value: declared });
+  if (table !== undefined) Object.defineProperty(source.reader.read, sourceScans, { value: true });
   return { ...source, reader: { ...source.reader, isPlain: true, isUnordered: true } };
 }
 
@@ -124,8 +129,7 @@ async function splitsOf(
   });
 }
 
-interface Column {
-  readonly name: string;
+interface Column extends ScannedColumn {
   readonly parse: ColumnParser;
   /** Whether a null value is an error. */
   readonly isRequired: boolean;
@@ -150,8 +154,16 @@ async function describe(client: Client, reading: Reading): Promise<readonly Colu
   return fields.map(({ name, dataTypeID }, index) => {
     const [spec, type] = [declared?.[index], typeOf(dataTypeID)];
     const warn = columnWarnings(ownerOf(reading), name);
-    if (spec === undefined) return { name, parse: columnParser(type, warn), isRequired: false, empty: null };
-    return { name, parse: declaredParser(spec, type, warn), isRequired: !spec.isOptional, empty: undefined };
+    if (spec === undefined)
+      return { name, type, parse: columnParser(type, warn), isRequired: false, empty: null };
+    return {
+      name,
+      type,
+      spec,
+      parse: declaredParser(spec, type, warn),
+      isRequired: !spec.isOptional,
+      empty: undefined,
+    };
   });
 }
 
@@ -162,7 +174,7 @@ function ownerOf({ table }: Reading): string {
 async function* rowsOf(
   reading: Reading,
   split: PostgresSplit,
-  context: PipelinedContext,
+  context: PipelinedContext & ScanContext,
 ): AsyncGenerator<unknown, void, undefined> {
   const { pagedReads } = context;
   // The first split reads all rows, because the snapshot of a later one would have the run's own writes.
@@ -172,7 +184,8 @@ async function* rowsOf(
   const stopWatching = watchStatements(client, reading);
   try {
     await beginReading(client, context);
-    const columns = await describe(client, reading);
+    const described = await describe(client, reading);
+    const { columns, condition } = await scanOf(client, { ...reading, columns: described }, context);
     const makeRow = rowMaker(columns);
     const table = pagedReads && (await pagedTableOf(client, reading));
     if (table !== undefined) {
@@ -189,7 +202,7 @@ async function* rowsOf(
         text: `${ownerOf(reading)}: only a table with a unique key is read in pages, so this input keeps one snapshot, and holds back VACUUM, until the pipelined steps have taken its rows. To avoid that, read such a table and use filter(), or leave out pipelined().`,
       });
     const names = columns.map(({ name }) => quotedIdentifier(name)).join(", ");
-    const rows = `SELECT ${names} FROM ${relationText(reading)} WHERE ${pagedReads ? "true" : conditionOf(split)}`;
+    const rows = `SELECT ${names} FROM ${relationText(reading)} WHERE ${pagedReads ? "true" : conditionOf(split)} AND (${condition})`;
     const { to } = await import("pg-copy-streams");
     for await (const lines of linesOf(client.query(to(`COPY (${rows}) TO STDOUT`)))) {
       for (const line of lines) yield makeRow(line.split("\t"));

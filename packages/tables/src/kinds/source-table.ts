@@ -1,7 +1,7 @@
 /** A user-defined source as a table. The source's own functions list and read it. */
 
 import { MessageRecords, SourceRecords } from "@fanfold/formats";
-import { type SourceSpec, warnJob } from "@fanfold/job";
+import { type SourceSpec, takesScan, warnJob } from "@fanfold/job";
 import { advanceSource } from "./source-positions.js";
 import { splitsOfSource } from "./source-splits.js";
 import type { Table, TableInput } from "./table.js";
@@ -16,10 +16,11 @@ export function sourceTable({ reader: source, cursor }: TableInput<SourceSpec>):
       cursor.move(move);
       return [...splits];
     },
-    read: (request) =>
-      source.messages
-        ? new MessageRecords(source, request)
-        : new SourceRecords(source, { params: request.params }),
+    read(request) {
+      if (source.messages) return new MessageRecords(source, request);
+      const { params, columns, where } = request;
+      return new SourceRecords(source, { params, ...(takesScan(source) && { columns, where }) });
+    },
     describe: async () => undefined,
   };
 }
