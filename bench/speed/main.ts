@@ -13,6 +13,7 @@ import { type DataFile, type DataRequest, dataFile } from "./data/data-file.js";
 import { sortRecordBytes } from "./data/sort-records.js";
 import { measureDelta } from "./delta.js";
 import { measureEveryday } from "./everyday.js";
+import { measureFeatures } from "./features/measure-features.js";
 import { measureIceberg } from "./iceberg.js";
 import { measureIncremental } from "./incremental.js";
 import { measureInstants } from "./instants.js";
@@ -105,6 +106,8 @@ async function bench(options: BenchOptions): Promise<number> {
       return report(await measureMemory(options, progress), options, memoryTable);
     case "large":
       return measureLarge(options, progress);
+    case "features":
+      return measureFeatures(options, progress);
     case "loop":
       return printed(await measureLoop(options));
     case "keys":

@@ -71,6 +71,7 @@ export type Verb =
   | "documents"
   | "algorithms"
   | "everyday"
+  | "features"
   | "remote"
   | "slots"
   | "large"
@@ -121,6 +122,7 @@ export const verbs: readonly Verb[] = [
   "documents",
   "algorithms",
   "everyday",
+  "features",
   "remote",
   "slots",
   "large",
@@ -165,6 +167,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   documents         filters, exact and MinHash deduplication, and a shuffle of texts, with a plain Node program; needs duckdb
   algorithms        six jobs with the user's own algorithms, against plain scripts; takes --scale, and runs them with --checkout if given
   everyday          small programs with from(), against scripts, Arquero and DuckDB; takes --scale, --query, --only and --checkout
+  features          every step, reader, writer and inspecting command beside a peer, by the gap; takes --scale, --query and --only; needs .ci/install
   remote            scripts and jobs on a simulated S3, against Polars; takes --query, --only and --checkout; needs deltalake
   slots             a model of awkward works on 16 and 100 slots, from their CPU times; takes --scale, --query and --checkout
   large             six works on 10 GB as jobs and scripts, with DuckDB and Spark SQL: time, CPU, memory and temporary disk; needs duckdb

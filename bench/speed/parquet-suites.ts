@@ -106,10 +106,10 @@ export function suiteData(name: SuiteName, options: BenchOptions, onRun: (text: 
   return data;
 }
 
-/** The tolerance allows for rounding, and is far below the share of one row among 100 million. */
-export function isSame(answer: Digest, expected: Digest): boolean {
+/** The default tolerance allows for rounding, and is far below the share of one row among 100 million. */
+export function isSame(answer: Digest, expected: Digest, tolerance = 1e-11): boolean {
   return (
     answer.exact === expected.exact &&
-    expected.sums.every((sum, n) => Math.abs(answer.sums[n]! - sum) <= 1e-11 * Math.abs(sum))
+    expected.sums.every((sum, n) => Math.abs(answer.sums[n]! - sum) <= tolerance * Math.abs(sum))
   );
 }

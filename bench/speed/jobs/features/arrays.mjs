@@ -1,0 +1,15 @@
+// The inputs of the features whose peer is a plain script.
+export const orders = (size) =>
+  Array.from({ length: size }, (_, id) => ({
+    id,
+    shop: `shop${id % 100}`,
+    second: (id * 7919) % size,
+    cents: id % 9973,
+  }));
+
+export const rates = (size) =>
+  Array.from({ length: size / 10 }, (_, n) => ({
+    shop: `shop${n % 100}`,
+    second: 10 * n,
+    rate: 1 + (n % 97),
+  }));
