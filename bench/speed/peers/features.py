@@ -69,7 +69,7 @@ def read_xlsx(folder):
             return list(openpyxl.load_workbook(path, read_only=True).active.values)
         # Calamine gives "" for an empty cell, and a date for midnight.
         fixed = lambda cell: None if cell == "" else pandas.Timestamp(cell) if type(cell).__name__ == "date" else cell
-        return [list(map(fixed, row)) for row in CalamineWorkbook.from_path(path, load_merged_cells=False).get_sheet_by_index(0).to_python()]
+        return [list(map(fixed, row)) for row in CalamineWorkbook.from_path(path).get_sheet_by_index(0, load_merged_cells=False).to_python()]
 
     sheets = [cells(path) for path in parts(folder)]
     return from_rows(sheets[0][0], [row for sheet in sheets for row in sheet[1:]])

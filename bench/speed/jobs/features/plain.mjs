@@ -33,7 +33,7 @@ function joinAsOf(left, right) {
       if (own[middle].second <= row.second) low = middle + 1;
       else high = middle;
     }
-    return { ...row, rate: own[low - 1]?.rate };
+    return { id: row.id, shop: row.shop, second: row.second, cents: row.cents, rate: own[low - 1]?.rate };
   });
 }
 

@@ -242,7 +242,7 @@ export const features = {
     () => quantiles("price", [0.5, 0.99]),
     "quantile_disc(price, [0.5, 0.99])",
     {
-      check: "SELECT shop, v[1] AS middle, v[2] AS high FROM result",
+      check: "SELECT shop, v[1] AS low, v[2] AS high FROM result",
       tolerance: 0.01,
     },
   ),
