@@ -169,7 +169,7 @@ FORMATS = {
     "avro": ("fastavro", read_avro, write_avro),
     "xlsx": ("openpyxl", read_xlsx, write_xlsx),
     "fixed": ("pyarrow", read_fixed, lambda query, folder: pathlib.Path(folder, "part-0.bin").write_text("".join(db.sql(query).to_arrow_table()["line"].to_pylist()))),
-    "files": ("DuckDB", lambda folder: f"SELECT parse_filename(filename) AS path, content AS text FROM read_text('{folder}/*.txt')", write_files),
+    "files": ("DuckDB, pathlib", lambda folder: f"SELECT parse_filename(filename) AS path, content AS text FROM read_text('{folder}/*.txt')", write_files),
     "tar": ("tarfile", read_tar, write_tar),
     "zip": ("zipfile", read_zip, write_zip),
     "delta": ("deltalake", lambda folder: deltalake.DeltaTable(folder).to_pyarrow_dataset(), lambda query, folder: deltalake.write_deltalake(folder, db.sql(query).to_arrow_table())),

@@ -3,7 +3,7 @@ export const orders = (size) =>
   Array.from({ length: size }, (_, id) => ({
     id,
     shop: `shop${id % 100}`,
-    second: (id * 7919) % size,
+    second: (id * 37) % size,
     cents: id % 9973,
   }));
 
