@@ -345,7 +345,7 @@ describe("delta()", () => {
     [delta({ fields: { id: "any" } }), 'cannot be written as "any"'],
   ])("refuses other columns before the first task (%#)", async ({ writer: other }, message) => {
     await expect(
-      checkDestination(await table(), { force: true, tables: [{ writer: other }] }),
+      checkDestination(await table(), { force: false, mode: "append", tables: [{ writer: other }] }),
     ).rejects.toThrow(message);
   });
 
