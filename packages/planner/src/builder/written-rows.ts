@@ -83,7 +83,7 @@ export function checkNamedFields(list: StepList, output: StepOutput): void {
   }
 }
 
-/** Returns the options of an output that is merged by key, into a Delta table or by a sink. */
+/** Returns the options of an output that is merged by key, into a table or by a sink. */
 export function mergeOptionsOf({ writer, sink }: StepOutput): SinkExtension["upsert"] {
   const extension = extensionOf(sink);
   return writer.table?.upsert ?? (extension?.isKeyed === false ? undefined : extension?.upsert);
